@@ -58,14 +58,14 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     );
 
   return {
-    async look({ ticket, id, call, errorsFrom }): Promise<Evidence> {
+    async look({ ticket, id, call, errorsFrom, previousEnd }): Promise<Evidence> {
       const own = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const route = routeQuery(deps, getTicketSubject(ticket), call);
       const context = route.owner;
       const read = (await deps.readAhead?.takeAnswer(ticket, call)) ?? (await ask(deps, { ...route, own }, call));
       const answer =
         errorsFrom && isDiffCall(call)
-          ? { ...read.value, body: markOlderErrors(read.value.body, errorsFrom) }
+          ? { ...read.value, body: markOlderErrors(read.value.body, errorsFrom, previousEnd) }
           : read.value;
       const isAnswer = isSuccessful(call, answer) && !readsRecords(call);
       const responseSummary = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;

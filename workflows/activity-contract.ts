@@ -273,6 +273,8 @@ export interface QueryActivities {
     readonly id: EvidenceId;
     readonly call: Call;
     readonly errorsFrom?: Instant;
+    /** When the previous incident with this symptom ended. */
+    readonly previousEnd?: Instant;
   }): Promise<Evidence>;
   sample(
     input: ActionScope & {

@@ -3,8 +3,9 @@ import { pickQuote } from '../domain/diagnosis/quote.js';
 import { CONFIG_CHECK, type Difference, parseComparisonBody, type ReportedError } from '../domain/drift/comparison.js';
 import { type ChangeSign, type ErrorSign, maskNumbers, type Signs } from '../domain/episodes/signs.js';
 import { type Instant, instant } from '../domain/ids.js';
+import { maskIds } from '../domain/text/log-ids.js';
 import { serializeComparison } from './compare/serialize.js';
-import { parseLogTime } from './snapshot/log-messages.js';
+import { parseLogTime } from './snapshot/log-time.js';
 
 const MAX_LOG_LINES = 500;
 const MAX_LINE_LENGTH = 2_000;
@@ -41,11 +42,13 @@ const isOlder = ({ at, isFatal, isEarlier, kind = 'survived' }: ReportedError, e
 
 function toErrorSign(error: ReportedError, errorsFrom: Instant): ErrorSign {
   const { text, isFatal } = error;
-  // A traceback begins with the request that failed, and ends with the reason.
-  const quotes = new Set([pickQuote(text), pickQuote(text.slice(text.lastIndexOf('\n') + 1))]);
-  const quote = [...quotes].join(' … ');
-  return { key: maskNumbers(quote), text, quote, isFatal, age: isOlder(error, errorsFrom) ? 'older' : 'current' };
+  const age = isOlder(error, errorsFrom) ? 'older' : 'current';
+  return { key: maskNumbers(quoteEnds(maskIds(text))), text, quote: quoteEnds(text), isFatal, age };
 }
+
+/** A traceback begins with the request that failed, and ends with the reason. */
+const quoteEnds = (text: string): string =>
+  [...new Set([pickQuote(text), pickQuote(text.slice(text.lastIndexOf('\n') + 1))])].join(' … ');
 
 function readLog(body: string, errorsFrom: Instant): readonly ErrorSign[] {
   const lines = body
@@ -70,13 +73,15 @@ export const toChangeSign = ({ kind, name, current, hunks, wasHealthyWith }: Dif
 });
 
 /** Marks the errors of a comparison that were last logged before an episode. Any other response is returned as it is. */
-export function markOlderErrors(body: string, errorsFrom: Instant): string {
+export function markOlderErrors(body: string, errorsFrom: Instant, previousEnd?: Instant): string {
   const comparison = parseComparisonBody(body);
   // A failing check dates the errors more exactly than this. An alert does not.
   if (comparison?.hasFailureStart || !comparison?.errors.some((one) => !one.isEarlier && isOlder(one, errorsFrom)))
     return body;
-  const errors = comparison.errors.map(
-    (one): ReportedError => (isOlder(one, errorsFrom) ? { ...one, isEarlier: true, kind: undefined } : one),
-  );
+  const errors = comparison.errors.map((one): ReportedError => {
+    if (!isOlder(one, errorsFrom)) return one;
+    const isBeforeRecovery = one.at !== undefined && previousEnd !== undefined && one.at < previousEnd;
+    return { ...one, isEarlier: true, kind: undefined, ...(isBeforeRecovery && { isBeforeRecovery }) };
+  });
   return serializeComparison({ ...comparison, errors }, []);
 }

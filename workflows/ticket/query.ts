@@ -6,6 +6,7 @@ import { trackQueryResults } from '../../src/domain/diagnosis/progress.js';
 import { type Call, describeCall, serializeCall } from '../../src/domain/diagnosis/query.js';
 import { isKnowledgeQuery } from '../../src/domain/diagnosis/runbook.js';
 import { DIFF_API } from '../../src/domain/drift/comparison.js';
+import { getPreviousIncidentEnd } from '../../src/domain/episodes/episodes.js';
 import type { EvidenceId } from '../../src/domain/ids.js';
 import { formatInlineCode } from '../../src/domain/text/markdown.js';
 import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
@@ -150,7 +151,15 @@ async function runQuery(run: TicketRun, id: EvidenceId, call: Call): Promise<Pic
   const found = await catchActivityFailure(
     queryActivities.look.executeWithOptions(
       { summary: run.describeRow(`collect evidence ${id}: ${formatInlineCode(describeCall(call))}`) },
-      [{ ticket: run.ticket.id, id, call, errorsFrom: run.ticket.episodes?.investigation.errorsFrom }],
+      [
+        {
+          ticket: run.ticket.id,
+          id,
+          call,
+          errorsFrom: run.ticket.episodes?.investigation.errorsFrom,
+          previousEnd: run.ticket.episodes && getPreviousIncidentEnd(run.ticket.episodes),
+        },
+      ],
     ),
   );
   if (found.ok) return { found: found.value };

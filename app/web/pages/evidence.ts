@@ -11,8 +11,8 @@ import {
   describeDifference,
   describeGaps,
   listChangedLines,
-  sortErrors,
 } from '../../../src/drift/compare/render.js';
+import { describeLogs, sortErrors } from '../../../src/drift/compare/render-errors.js';
 import { rankDifferences } from '../../../src/drift/rank/rank.js';
 import { API_PREFIX } from '../api/route.js';
 import type { FullEvidence, TicketDetail } from '../api/schemas.js';
@@ -63,13 +63,18 @@ function renderComparison(comparison: Comparison, isCited: (line: string) => boo
       html`<li>${capitalise(describeDifference(difference))}${renderDiff(listChangedLines(difference))}</li>`,
   );
   const none = describeGaps(comparison) ?? 'no differences in the items checked';
-  const messages = [...sortErrors(errors), ...notices].map(
+  const logged = sortErrors(errors.filter((one) => !one.isBeforeRecovery)).map(({ source, text, isEarlier }) => ({
+    source: isEarlier ? `${source}, before this failure` : source,
+    text,
+  }));
+  const scope = describeLogs(comparison).map((line) => html`<p class="dim mb-0">${capitalise(line)}.</p>`);
+  const messages = [...logged, ...notices].map(
     ({ source, text }) =>
       html`<li><span class="dim">${source}</span><div class="code">${renderLine(text, isCited(text))}</div></li>`,
   );
   return html`<div class="stack">
 ${renderCard('Differences', html`${differences.length > 0 ? html`<ul class="plain">${differences}</ul>` : renderList([none])}<p class="dim mb-0">${capitalise(describeBasis(comparison))}.</p>`)}
-${messages.length > 0 && renderCard('Errors since it was last healthy', html`<ul class="plain">${messages}</ul>`)}
+${messages.length + scope.length > 0 && renderCard('Errors since it was last healthy', html`<ul class="plain">${messages}</ul>${scope}`)}
 ${comparison.processes && renderCard('Processes', renderList(listProcessLines(comparison.processes)))}
 ${notChecked.length > 0 && renderCard('Not checked', renderList(notChecked.map(({ what, why }) => `${what}: ${why}`)))}
 </div>`;

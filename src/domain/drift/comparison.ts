@@ -121,7 +121,11 @@ export interface Notice {
   readonly text: string;
 }
 
-export const REPLACED_DATA = 'directory, recreated without its earlier data';
+/** What the new directory holds is not known. It may be empty, or a copy. */
+export const REPLACED_DATA = 'directory, recreated';
+
+/** Comparisons that version 0.5 stored have a longer value. */
+export const isReplacedData = (value: string | null): boolean => value?.startsWith(REPLACED_DATA) === true;
 
 /** The formats whose files are compared by key. */
 export type FileFormat = 'JSON' | 'YAML' | 'TOML' | 'INI';
@@ -162,8 +166,20 @@ export interface ReportedError {
   readonly kind?: 'survived' | 'near-exit' | 'last-output';
   /** Set if it was logged while the node still passed its checks, or before its latest failed start. It is never fatal. */
   readonly isEarlier?: true;
+  /** Set with `isEarlier` if it was last logged before the previous incident with this symptom ended. */
+  readonly isBeforeRecovery?: true;
+  /** How many messages that differ only in numbers and IDs were read. Omitted for one. */
+  readonly count?: number;
   /** For a fatal error, the lines just before it that say what was wrong. */
   readonly context?: string;
+}
+
+/** A log that was searched for errors. With neither `since` nor `lastLines`, all of it was. */
+export interface ReadLog {
+  readonly source: string;
+  readonly since?: Instant;
+  /** Set if only its end was read, and that has no times. */
+  readonly lastLines?: number;
 }
 
 /** The state of a path that an error names. */
@@ -174,6 +190,8 @@ export interface NamedPath {
   /** The path or else its nearest existing directory, and then each directory above that not everyone may enter. */
   readonly entries: readonly {
     readonly path: string;
+    /** Set for a symlink. The other fields then describe its target, unless `type` is `symlink` because it has none. */
+    readonly linksTo?: string;
     readonly type: string;
     readonly owner: string;
     readonly mode: string;
@@ -232,6 +250,7 @@ export interface Comparison {
   readonly dependencies: Dependencies;
   /** The reported error messages, without duplicates. The messages from each source are ordered oldest first. */
   readonly errors: readonly ReportedError[];
+  readonly logs?: readonly ReadLog[];
   readonly namedPaths?: readonly NamedPath[];
   /** The text files with which the node starts, and those in its configuration folder. The last written is first. */
   readonly configFiles?: readonly { readonly path: string; readonly writtenAt: Instant }[];

@@ -19,6 +19,10 @@ const MAX_EARLIER = 5;
 export const getErrorsFrom = ({ since, previousEnd }: Pick<Episodes, 'since' | 'previousEnd'>): Instant =>
   getLatest(addMs(since, -DETECTION_MS), previousEnd);
 
+/** The errors of earlier episodes that no repair ended may still explain a fault that comes and goes. */
+export const getPreviousIncidentEnd = ({ count, previousEnd, earlier }: Episodes): Instant | undefined =>
+  count === 1 || earlier.at(-1)?.repair ? previousEnd : undefined;
+
 export function openEpisodes(since: Instant, previousEnd?: Instant): Episodes {
   return {
     count: 1,

@@ -1,3 +1,4 @@
+import { maskIds } from '../text/log-ids.js';
 import type { FaultComparison } from './state.js';
 
 /** Exit codes, HTTP statuses and the like tell faults apart. Times, sizes, ports and IDs differ even for one fault. */
@@ -78,11 +79,14 @@ type CauseSigns = 'present' | 'gone' | 'unknown';
 const judgeCause = (arePresent: readonly boolean[]): CauseSigns =>
   arePresent.length === 0 ? 'unknown' : arePresent.every(Boolean) ? 'present' : 'gone';
 
+/** A quote may end within an ID, which is then not recognised as one. */
+const MASKS = [maskNumbers, (text: string) => maskNumbers(maskIds(text))];
+
 function compareErrors({ before, now, cause }: SignComparison) {
   const list = ({ errors }: Signs, ...ages: ErrorSign['age'][]) => errors.filter(({ age }) => ages.includes(age));
   const isIn = (errors: readonly ErrorSign[]) => (one: ErrorSign) => errors.some(({ key }) => key === one.key);
   const isQuoteOf = (errors: readonly ErrorSign[]) => (quote: string) =>
-    errors.some(({ text }) => maskNumbers(text).includes(maskNumbers(quote)));
+    errors.some(({ text }) => MASKS.some((mask) => mask(text).includes(mask(quote))));
   const [earlier, current] = [list(before, 'current'), list(now, 'current')];
 
   const quoted = cause.quotes.filter(isQuoteOf(earlier)).map(isQuoteOf(current));

@@ -11,7 +11,7 @@ import { instant, type Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/members.js';
 import { keepUpWith } from '../../util/stragglers.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
-import { type ErrorOptions, listErrors } from '../snapshot/errors.js';
+import { type ErrorOptions, listErrors, listReadLogs } from '../snapshot/errors.js';
 import { parseSpaceUsers } from '../snapshot/host-facts.js';
 import type { HealthHistory } from '../snapshot/keeper.js';
 import { listNotices } from '../snapshot/notices.js';
@@ -190,6 +190,7 @@ export class NodeComparer {
         peerAddresses: others.slice(0, MAX_PEER_ADDRESSES),
       },
       errors: listErrors(collection, { ...errorStart, isFailing, secrets }),
+      logs: listReadLogs(collection, errorStart),
       ...(errorStart.failingSinceMs !== undefined && { hasFailureStart: true }),
       differences: listDifferences(context),
       ...(snapshot.container && { container: describeContainer(context, collection.records) }),

@@ -6,12 +6,13 @@
 declare -a paths
 
 export LC_ALL=C
+format='%f %U:%G %i %s %W %Y %Z'
 
 source ../../host/scripts/records.sh
 
 for path in "${paths[@]}"; do
   nearest=$path
-  while [ ! -e "${nearest:-/}" ]; do
+  while [ ! -e "${nearest:-/}" ] && [ ! -L "$nearest" ]; do
     nearest=${nearest%/*}
   done
   # Not even its first directory exists, so it is more likely part of a URL.
@@ -26,7 +27,10 @@ for path in "${paths[@]}"; do
   emit nearest "$path" "$nearest"
 
   while [ -n "$nearest" ]; do
-    emit stat "$nearest" "$(stat -Lc '%f %U:%G %i %s %W %Y %Z' -- "$nearest")"
+    emit stat "$nearest" "$(stat -Lc "$format" -- "$nearest" || stat -c "$format" -- "$nearest")"
+    if [ -L "$nearest" ]; then
+      emit link "$nearest" "$(readlink -- "$nearest")"
+    fi
     nearest=${nearest%/*}
   done
 done 2> /dev/null

@@ -12,7 +12,7 @@ import { classifyError } from '../rank/error-classes.js';
 import { listNamedPaths } from '../rank/mentions.js';
 import { parseStat } from '../snapshot/path-facts.js';
 import { Records } from '../snapshot/records.js';
-import { sortErrors } from './render.js';
+import { sortErrors } from './render-errors.js';
 
 const MAX_PATHS = 8;
 const MAX_SHOWN = 4;
@@ -77,7 +77,14 @@ function describePath(path: string, records: Records, clockOffsetMs: number): Na
     .sort(([a], [b]) => b.length - a.length)
     .map(([one, text]) => {
       const { inode, owner, mode } = parseStat(text);
-      return { path: one, type: inode.type, owner, mode, changedAt: instant(inode.changedAtMs - clockOffsetMs) };
+      return {
+        path: one,
+        linksTo: records.all('link').get(one),
+        type: inode.type,
+        owner,
+        mode,
+        changedAt: instant(inode.changedAtMs - clockOffsetMs),
+      };
     })
     .filter((entry) => entry.path === nearest || Number.parseInt(entry.mode, 8) % 2 === 0);
   return {

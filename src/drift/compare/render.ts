@@ -1,22 +1,14 @@
-import { pickQuote } from '../../domain/diagnosis/quote.js';
-import {
-  type Comparison,
-  type Difference,
-  getInterruption,
-  type NamedPath,
-  type ReportedError,
-} from '../../domain/drift/comparison.js';
+import { type Comparison, type Difference, getInterruption, type NamedPath } from '../../domain/drift/comparison.js';
 import { listProcessLines } from '../../domain/drift/processes.js';
-import { isStrongClue, labelError } from '../../domain/drift/recorded.js';
 import { describeOwner } from '../../domain/lasting/origin.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { formatAge } from '../../domain/text/age.js';
-import { escapeControls, toOneLine, truncateMiddle, truncateText } from '../../domain/text/plain-text.js';
-import { isFrame } from '../../domain/text/tracebacks.js';
+import { escapeControls, toOneLine, truncateText } from '../../domain/text/plain-text.js';
 import { rankDifferences } from '../rank/rank.js';
 import { describeSpaceUser, describeSyntaxError, hasRedactedChange, listOrigin } from '../rules/describe.js';
 import { getExposure, isSameChange } from '../rules/same-change.js';
 import { countSharedEnds } from './hunks.js';
+import { countErrors, describeLogs, renderErrors } from './render-errors.js';
 
 export interface RenderLimits {
   readonly errors: number;
@@ -44,7 +36,7 @@ export function describeGaps(comparison: Comparison): string | null {
 }
 
 export function summarizeComparison(comparison: Comparison): string {
-  const { node, differences, errors, notChecked } = comparison;
+  const { node, differences, notChecked } = comparison;
   const neighbours = [...new Set(comparison.nextDoor?.changed.map(({ service }) => service))];
   const [first] = rankDifferences(comparison);
   const gaps = describeGaps(comparison);
@@ -52,7 +44,8 @@ export function summarizeComparison(comparison: Comparison): string {
   const parts = [
     ...(leadsWithGaps ? [gaps] : []),
     ...(first || !leadsWithGaps ? [formatCountWithNoun(differences.length, 'difference')] : []),
-    formatCountWithNoun(errors.length, 'error'),
+    // The names of the logs would crowd out the first difference.
+    ...(first && comparison.errors.length === 0 ? [] : countErrors(comparison)),
     ...(notChecked.length > 0 && !leadsWithGaps ? [`${notChecked.length} not checked`] : []),
     ...(neighbours.length > 0
       ? [`restarted or changed next door: ${take(neighbours, MAX_NAMED_GAPS).join(', ')}`]
@@ -72,17 +65,17 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits) {
     ...listOwnerLines(difference).map((line) => `   ${shorten(line)}`),
     ...(reasons.length > 0 ? [`   ${shorten(`why: ${reasons.join('; ')}`)}`] : []),
   ]);
-  const shortenTraceback = (text: string) => truncateMiddle(toOneLine(text, text.length), 2 * limits.lineLength);
-  const errors = omitRepeatedTracebacks(sortErrors(comparison.errors)).map((error) => [
-    (getFrames(error) ? shortenTraceback : shorten)(`${labelError(error)} (${error.source}): ${error.text}`),
-    ...(error.context ? [shorten(`  just before it: ${error.context}`)] : []),
-  ]);
+  const errors = renderErrors(comparison, limits.lineLength);
   const notices = (comparison.notices ?? []).map(({ source, text }) => shorten(`notice (${source}): ${text}`));
   const reasons = [...new Set(comparison.notChecked.map(({ why }) => why))];
   const listUnchecked = (reason: string) =>
     comparison.notChecked.filter(({ why }) => why === reason).map(({ what }) => what);
   return {
-    errors: [...take(errors, limits.errors).flat(), ...take(notices, limits.errors)],
+    errors: [
+      ...take(errors, limits.errors).flat(),
+      ...describeLogs(comparison).map(shorten),
+      ...take(notices, limits.errors),
+    ],
     paths: (comparison.namedPaths ?? [])
       .slice(0, limits.errors)
       .map((one) => shorten(describeNamedPath(one, comparison.at))),
@@ -95,22 +88,16 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits) {
   };
 }
 
-const getFrames = ({ text }: ReportedError): string => text.split('\n').filter(isFrame).join('\n');
-
-/** A program may write one stack trace to both its log file and the journal. */
-function omitRepeatedTracebacks(errors: readonly ReportedError[]): readonly ReportedError[] {
-  const keys = errors.map((error) => getFrames(error) && `${getFrames(error)} ${pickQuote(error.text)}`);
-  return errors.filter((_, at) => !keys[at] || keys.indexOf(keys[at]) === at);
-}
-
 const formatAgo = (at: string, now: string): string =>
   `${formatAge(Math.max(0, Date.parse(now) - Date.parse(at)))} ago`;
 
 function describeNamedPath({ path, isMissing, entries, volume }: NamedPath, now: string): string {
   const isFound = entries[0]?.path === path;
-  const facts = entries.map(
-    (one) => `${one.path} is a ${one.type}, ${one.owner} ${one.mode}, changed ${formatAgo(one.changedAt, now)}`,
-  );
+  const facts = entries.map(({ path: name, linksTo, type, owner, mode, changedAt }) => {
+    const link = linksTo === undefined ? '' : `is a symlink to ${linksTo}, which `;
+    const state = `is a ${type}, ${owner} ${mode}, changed ${formatAgo(changedAt, now)}`;
+    return `${name} ${link}${link && type === 'symlink' ? 'is missing or cannot be reached' : state}`;
+  });
   return [
     ...(isFound ? [] : [`${path} ${isMissing ? 'does not exist' : 'could not be looked up'}`]),
     ...facts,
@@ -177,19 +164,6 @@ function listRelatedLines(comparison: Comparison): readonly string[] {
 
 const take = <T>(items: readonly T[], limit: number): readonly (T | string)[] =>
   items.length <= limit ? items : [...items.slice(0, limit), `and ${items.length - limit} more`];
-
-/** Sorts fatal errors first, and the process's own messages before those of its service manager. */
-export function sortErrors(errors: readonly ReportedError[]): readonly ReportedError[] {
-  const sources = [...new Set(errors.map(({ source }) => source))];
-  return [...errors]
-    .reverse()
-    .sort(
-      (a, b) =>
-        Number(b.isFatal) - Number(a.isFatal) ||
-        Number(isStrongClue(b)) - Number(isStrongClue(a)) ||
-        sources.indexOf(a.source) - sources.indexOf(b.source),
-    );
-}
 
 const listOwnerLines = ({ name, managedBy }: Difference): readonly string[] => [
   ...(managedBy ? [describeOwner(name, managedBy)] : []),

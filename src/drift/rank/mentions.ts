@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 const PATH_WORD = /[\w.@+-]*(?:\/[\w.@+-]+)+|[\w@+-]+\.[a-z]\w*/g;
 /** Matches the position in a program's own source that many loggers print, such as `[server.rs:41]`. */
 const SOURCE_POSITION = /[\w./-]+\.(?:rs|go|cc?|cpp|h|java|py|[mc]?js):\d+(?::\d+)?/g;
-const DATE = /(?<![\w/])\d{4}\/\d\d\/\d\d(?= )/g;
+const DATE = /(?<![\w/])(?:\d{4}\/\d\d\/\d\d|\d\d?\/(?:\d\d?|[A-Z][a-z]{2})\/\d{2,4})(?![\w/]|\.\w)/g;
 /** Matches systemd's exit statuses, such as `200/CHDIR`, and other words that have a slash but are not paths. */
 const NOT_A_PATH = /^(?:\d+\/(?:[A-Z][A-Z\d_]*|\d+|n\/a)|[Ii]\/[Oo]|[Ii]nput\/output|[Rr]ead\/write|n\/a)\.*$/;
 

@@ -1,4 +1,4 @@
-import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
+import { type Comparison, type Dependencies, type Difference, isReplacedData } from '../../domain/drift/comparison.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { getRemovedBits, isData, OWNER_BITS, parseMount } from '../values.js';
 import { type Clue, findClassCausedBy, findStrongest, POINTS, type Signal, signalIf } from './clues.js';
@@ -43,7 +43,8 @@ export function listPathSignals(
   const { process, dependencies } = comparison;
   const isDataClosed = process === 'failing' && difference.isAccessLost && dependencies.dataDirs.includes(name);
   const closed = signalIf(isDataClosed, POINTS.related, 'the node has lost access to its data');
-  return [...(fromError.length > 0 ? fromError : closed), ...signalIf(isOnPath, harm, 'the node needs this path')];
+  const place = isData(name, dependencies) ? 'the path belongs to a data directory' : 'the node uses this path';
+  return [...(fromError.length > 0 ? fromError : closed), ...signalIf(isOnPath, harm, place)];
 }
 
 /** Scores how likely the change is to stop the node from using the path. */
@@ -52,7 +53,7 @@ export function measureHarm(
   { user, dataDirs }: Dependencies,
 ): number {
   if (isAccessLost !== undefined) return isAccessLost ? POINTS.related : 0;
-  const isLost = current === null || current === REPLACED_DATA;
+  const isLost = current === null || isReplacedData(current);
   if (isLost && isData(name, { dataDirs })) return POINTS.named;
   if (healthy === null || current === null) return POINTS.related;
   if (kind === 'space' && current !== 'ok') return POINTS.named;

@@ -1,4 +1,4 @@
-import { type Comparison, type Difference, REPLACED_DATA, type SpaceUser } from '../../domain/drift/comparison.js';
+import { type Comparison, type Difference, isReplacedData, type SpaceUser } from '../../domain/drift/comparison.js';
 import { describeFatalError, quoteError, shortenLine } from '../../domain/drift/recorded.js';
 import { MASK } from '../../domain/text/redact.js';
 import { isInert } from '../compare/hunks.js';
@@ -17,7 +17,7 @@ export function getCauseClass({ kind, name, healthy, current }: Difference): str
   if (kind === 'unit' && /^(Env|Network)\./.test(name))
     return name.startsWith('Env') ? 'environment-changed' : 'network-changed';
   if (kind === 'listener' || kind === 'lock') return `${kind === 'lock' ? 'lock' : 'port'}-taken`;
-  if (current === REPLACED_DATA || kind === 'data') return 'data-missing';
+  if (isReplacedData(current) || kind === 'data') return 'data-missing';
   const noun = kind === 'entry' ? 'file' : kind;
   return `${noun}-${healthy === null ? 'added' : current === null ? 'missing' : 'changed'}`;
 }
@@ -75,7 +75,7 @@ function describeChange({ difference, lines }: RankedDifference): string {
   if (kind === 'listener' || kind === 'lock') return `${name} is held by ${current}`;
   if (kind === 'job' && current !== null)
     return `${name}, which can kill the node's process, was ${healthy === null ? 'added' : 'changed'}`;
-  if (current === REPLACED_DATA)
+  if (isReplacedData(current))
     return `the data that the node had when it was last healthy is missing: ${name} was emptied or replaced`;
   if (kind === 'data') return `data has been lost: ${name} is ${current ?? 'missing'}`;
   if (kind === 'space')

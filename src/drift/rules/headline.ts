@@ -5,8 +5,8 @@ import {
   type Difference,
   type FactKind,
   failsConfigCheck,
+  isReplacedData,
   NETWORK_KINDS,
-  REPLACED_DATA,
 } from '../../domain/drift/comparison.js';
 import { formatCountWithNoun, joinWithAnd } from '../../domain/render/format-values.js';
 import { getFileName } from '../../domain/text/plain-text.js';
@@ -44,7 +44,7 @@ export function writeHeadline(
     ...shared
   ] = change;
   const { kind, current, managedBy } = first.difference;
-  if (kind === 'data' || current === REPLACED_DATA)
+  if (kind === 'data' || isReplacedData(current))
     return `${comparison.node} has lost data that it had while it was healthy`;
   const listNodes = (findings: readonly Finding[]) => nameNodes(findings.map((one) => one.comparison.node));
   const down = change.filter((one) => one.comparison === comparison || one.comparison.process === 'failing');

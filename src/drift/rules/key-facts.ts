@@ -1,12 +1,12 @@
 import { NETWORK_ENTRY_NAMES } from '../../domain/changes/describe.js';
 import type { KeyFact } from '../../domain/diagnosis/hypothesis.js';
 import { pickQuote } from '../../domain/diagnosis/quote.js';
-import { CONFIG_CHECK, type Comparison, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
+import { CONFIG_CHECK, type Comparison, type Difference, isReplacedData } from '../../domain/drift/comparison.js';
 import { findFatalError, quoteContext, type RecordedComparison, shortenLine } from '../../domain/drift/recorded.js';
 import { getFileName } from '../../domain/text/plain-text.js';
 import { isInert } from '../compare/hunks.js';
 import type { RankedDifference } from '../rank/rank.js';
-import { parseLogTime } from '../snapshot/log-messages.js';
+import { parseLogTime } from '../snapshot/log-time.js';
 import type { SharedChange } from './causes.js';
 import { describeSyntaxError, hasRedactedChange } from './describe.js';
 import type { Suspect } from './explain.js';
@@ -78,7 +78,7 @@ function describeObserved(difference: Difference, node: string): Fact {
           : `${what} changed from ${before} to ${after}`,
     };
   };
-  if (current === REPLACED_DATA) return { text: `${name} was emptied or replaced${since}` };
+  if (isReplacedData(current)) return { text: `${name} was emptied or replaced${since}` };
   switch (kind) {
     case 'file':
     case 'program':

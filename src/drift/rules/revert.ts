@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { toCanonicalJson } from '../../domain/canonical.js';
 import { type Change, isFirewalldTable, isRecreation } from '../../domain/changes/change.js';
-import { type Comparison, type Dependencies, type Difference, REPLACED_DATA } from '../../domain/drift/comparison.js';
+import { type Comparison, type Dependencies, type Difference, isReplacedData } from '../../domain/drift/comparison.js';
 import { listSoleHolders, nameProcess } from '../../domain/drift/processes.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { isNeededPath } from '../rank/path-signals.js';
@@ -85,7 +85,7 @@ export function planChanges(suspect: Suspect, comparison: NodeState): Revert {
   const keepsVolume = suspect.some(
     ({ difference }) => difference.filledBy || (difference.kind === 'mount' && difference.current !== null),
   );
-  if (keepsVolume && comparison.differences.some(({ current }) => current === REPLACED_DATA))
+  if (keepsVolume && comparison.differences.some(({ current }) => isReplacedData(current)))
     return { whyNot: "the node's data is not on the file system that is mounted now" };
   const trees = planTreeReverts(
     suspect.map(({ difference }) => difference),

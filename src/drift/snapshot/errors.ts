@@ -1,17 +1,11 @@
-import type { ReportedError } from '../../domain/drift/comparison.js';
+import type { ReadLog, ReportedError } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
 import { truncateMiddle } from '../../domain/text/plain-text.js';
 import { redact } from '../../domain/text/redact.js';
 import { isFrame } from '../../domain/text/tracebacks.js';
 import type { Collection } from './collect.js';
-import {
-  findLastFatalMs,
-  getErrorReason,
-  type LogLine,
-  type ProcessHistory,
-  parseLogTime,
-  selectErrors,
-} from './log-messages.js';
+import { findLastFatalMs, getErrorReason, type LogLine, type ProcessHistory, selectErrors } from './log-messages.js';
+import { parseLogTime } from './log-time.js';
 import { mayRead } from './path-facts.js';
 import { LOG_TAIL_BYTES } from './script/build-script.js';
 import type { Snapshot } from './snapshot.js';
@@ -41,7 +35,7 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
   const journal = parseJournal(records.output('journal') ?? '').filter(isRecent);
   const managerLines = journal.filter(({ isManager }) => isManager);
   const sources = [
-    ...records.names('tail').map((path) => ({ source: path, lines: readLogFile(collection, path, options) })),
+    ...listLogFiles(collection).map((path) => ({ source: path, lines: readLogFile(collection, path, options) })),
     { source: 'container log', lines: parseContainerLog(records.output('container log') ?? '') },
     { source: 'journal', lines: journal.filter(({ isManager }) => !isManager) },
   ].map(({ source, lines }) => {
@@ -71,6 +65,7 @@ export function listErrors(collection: Collection, options: ErrorOptions): reado
     ...describeRuns(collection, managerLines, options),
     startsMs: startsMs.filter(Boolean).map((startMs) => startMs + START_SLACK_MS),
     failingSinceMs,
+    exitedSinceMs,
   };
   const toTime = (atMs?: number) => (atMs === undefined ? undefined : instant(atMs - collection.clock.offsetMs));
   const logged = sources.flatMap(({ source, lines, writtenAtMs }) => {
@@ -142,23 +137,74 @@ const TRACE_FIELD = / \[(stack|backtrace|errorVerbose)=".*?("\]|$)/gm;
 const shorten = (text: string): string =>
   truncateMiddle(text, text.split('\n').some(isFrame) ? MAX_TRACEBACK_LENGTH : MAX_MESSAGE_LENGTH);
 
-function readLogFile(
-  { records, snapshot, clock }: Collection,
+/** The limits of errors.sh, for a journal or a container's log. */
+const MAX_ENTRIES = 150;
+const MAX_CONTAINER_LOG_BYTES = 65_536;
+
+/** Lists the logs that `listErrors` searches. The end of a busy log covers less time than was asked for. */
+export function listReadLogs(
+  collection: Collection,
+  options: Pick<ErrorOptions, 'sinceMs' | 'healthy'>,
+): readonly ReadLog[] {
+  const { records, snapshot, clock } = collection;
+  const describe = (source: string, lines: readonly string[], isCut: boolean): ReadLog => {
+    const parse = (line = '') => parseLogTime(line, clock.zone, clock.nowMs);
+    // A file that was rotated begins at its creation.
+    const firstMs = isCut ? parse(lines.find(parse)) : (snapshot.inodes[source]?.bornAtMs ?? 0);
+    if (firstMs === null) return { source, lastLines: lines.filter(Boolean).length };
+    const sinceMs = Math.max(firstMs, options.sinceMs);
+    return sinceMs > 0 ? { source, since: instant(Math.round(sinceMs - clock.offsetMs)) } : { source };
+  };
+  const files = listLogFiles(collection).map((path) => {
+    const { lines, isCut } = readNewLines(collection, path, options);
+    return describe(path, lines, isCut);
+  });
+  const streams = ['journal', 'container log'].flatMap((source) => {
+    const output = records.output(source);
+    if (output === undefined) return [];
+    const lines = output.split('\n');
+    return describe(source, lines, lines.length >= MAX_ENTRIES || isFull(output));
+  });
+  return [...streams, ...files];
+}
+
+const listLogFiles = ({ records }: Collection): readonly string[] =>
+  records.names('tail').filter((path) => mayRead(records, path));
+
+/** The shell has removed the last line break. */
+const isFull = (output: string): boolean => Buffer.byteLength(output) + 1 >= MAX_CONTAINER_LOG_BYTES;
+
+/** Returns the whole lines that a log has gained. `isCut` means that there are more than its tail holds. */
+function readNewLines(
+  { records, snapshot }: Collection,
   path: string,
-  options: ErrorOptions,
-): readonly LogLine[] {
-  const [inode, before] = [snapshot.inodes[path], options.healthy?.inodes[path]];
-  // Skip logs that were last written before `sinceMs`. Allow 1 s, because the modification time is rounded down.
-  if (!mayRead(records, path) || (inode?.type === 'file' && inode.modifiedAtMs + 1000 < options.sinceMs)) return [];
+  { sinceMs, healthy }: Pick<ErrorOptions, 'sinceMs' | 'healthy'>,
+): { readonly lines: readonly string[]; readonly isCut: boolean } {
+  const [inode, before] = [snapshot.inodes[path], healthy?.inodes[path]];
   const tail = Buffer.from((records.all('tail').get(path) ?? '').slice(0, -1));
   const hasGrown = inode?.type === 'file' && before?.number === inode.number && before.sizeBytes <= inode.sizeBytes;
   const newBytes = hasGrown ? inode.sizeBytes - before.sizeBytes : tail.length;
-  const lines = String(tail.subarray(Math.max(0, tail.length - newBytes))).split('\n');
-  const isCut = newBytes >= LOG_TAIL_BYTES;
+  // Allow 1 s, because the modification time is rounded down.
+  const isOld = inode?.type === 'file' && inode.modifiedAtMs + 1000 < sinceMs;
+  if (isOld || newBytes === 0) return { lines: [], isCut: false };
+  // The log may have grown since its size was read, so the count of bytes can end within a line.
+  const start = tail.subarray(0, Math.max(0, tail.length - newBytes)).lastIndexOf('\n') + 1;
+  const isCut = start === 0 && tail.length >= LOG_TAIL_BYTES;
+  return {
+    lines: String(tail.subarray(start))
+      .split('\n')
+      .slice(isCut ? 1 : 0),
+    isCut,
+  };
+}
+
+function readLogFile(collection: Collection, path: string, options: ErrorOptions): readonly LogLine[] {
+  const { records, clock } = collection;
+  const { lines, isCut } = readNewLines(collection, path, options);
   const pushedOut = isCut && options.isFailing ? (records.all('fatal').get(path) ?? '') : '';
   let atMs: number | null = null;
-  return [...(parseLogTime(pushedOut, clock.zone) ? [pushedOut] : []), ...lines.slice(isCut ? 1 : 0)].map((text) => {
-    const ownMs = parseLogTime(text, clock.zone);
+  return [...(parseLogTime(pushedOut, clock.zone, clock.nowMs) ? [pushedOut] : []), ...lines].map((text) => {
+    const ownMs = parseLogTime(text, clock.zone, clock.nowMs);
     // A line without a timestamp inherits the previous line's timestamp only if it is indented. An unindented line may
     // have been written much later.
     atMs = ownMs ?? (/^\s/.test(text) ? atMs : null);
@@ -167,7 +213,8 @@ function readLogFile(
 }
 
 function parseContainerLog(output: string): readonly LogLine[] {
-  return output.split('\n').map((line) => {
+  const wholeLines = output.split('\n').slice(isFull(output) ? 1 : 0);
+  return wholeLines.map((line) => {
     const [, time = '', text = line] = /^(\d{4}-\S+) (.*)$/.exec(line) ?? [];
     return { text, atMs: Date.parse(time) || null, startsMessage: parseLogTime(text, 'Z') !== null };
   });

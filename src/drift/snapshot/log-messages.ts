@@ -1,6 +1,7 @@
 import { getLogSeverity, type LogSeverity, reportsFailure } from '../../domain/diagnosis/log-severity.js';
 import { pickQuote } from '../../domain/diagnosis/quote.js';
 import type { ReportedError } from '../../domain/drift/comparison.js';
+import { getWording, maskIds } from '../../domain/text/log-ids.js';
 import { isFrame, shortenTracebacks } from '../../domain/text/tracebacks.js';
 
 export interface LogLine {
@@ -8,20 +9,6 @@ export interface LogLine {
   readonly atMs: number | null;
   /** True if the line cannot be the continuation of the line before it. */
   readonly startsMessage: boolean;
-}
-
-const NUMERIC_TIME = /(\d{4})[-/](\d\d)[-/](\d\d)[T ]([ \d]\d:\d\d:\d\d)(?:[.,](\d+))? ?(Z|UTC|[+-]\d\d:?\d\d)?/;
-const NAMED_MONTH_TIME = /\d\d? [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(\.\d+)?/;
-
-/** Parses a timestamp near the start of a line. `zone` applies if the timestamp has none. */
-export function parseLogTime(line: string, zone: string): number | null {
-  const start = line.slice(0, 64);
-  const [named] = NAMED_MONTH_TIME.exec(start) ?? [];
-  if (named) return Date.parse(`${named} ${zone}`) || null;
-  const [, year, month, day, time = '', fraction = '999', ownZone = zone] = NUMERIC_TIME.exec(start) ?? [];
-  if (!year) return null;
-  const offset = ownZone.replace('UTC', 'Z').replace(/(\d\d)(\d\d)$/, '$1:$2');
-  return Date.parse(`${year}-${month}-${day}T${time.replace(' ', '0')}.${fraction}${offset}`) || null;
 }
 
 const MAX_LINE_LENGTH = 4_000;
@@ -64,8 +51,9 @@ const RECORD_START = /^\{"|^(?:\S.{0,30}\b)?\d\d:\d\d:\d\d\b/;
 function continues(message: Message, { text, atMs, startsMessage }: LogLine, severity: LogSeverity): boolean {
   const { lines } = message;
   const isLater = atMs !== null && message.atMs !== null && atMs - message.atMs > MESSAGE_SPAN_MS;
-  // A repeat of the message's first line starts a new message, because a restarted process prints the same lines.
-  if (startsMessage || isLater || lines[0] === text || RECORD_START.test(text)) return false;
+  if (startsMessage || isLater || RECORD_START.test(text)) return false;
+  // A restarted process prints the same lines again, and a server prints the same error for each client.
+  if (getWording(lines[0] ?? '') === getWording(text)) return false;
   if (severity === 'routine' && !/^(\s|note: )/.test(text)) return false;
   if (message.severity === 'fatal') return true;
   if (message.severity === 'warning') return /^\s/.test(text);
@@ -110,6 +98,8 @@ export interface ProcessHistory {
   readonly runningSinceMs?: number;
   /** Messages before this time are not part of the current failure. */
   readonly failingSinceMs?: number;
+  /** The start of the run that last exited. What an earlier run logged did not end it. */
+  readonly exitedSinceMs?: number;
 }
 
 /** Checks whether the process was seen to go on after a message. */
@@ -153,7 +143,8 @@ function judgeMessage(
   history: ProcessHistory,
 ): LoggedError | null {
   const { lines, severity, atMs } = message;
-  const { exit, failingSinceMs = 0 } = history;
+  const { failingSinceMs = 0, exitedSinceMs = 0 } = history;
+  const exit = history.exit === 'failed' && atMs !== null && atMs < exitedSinceMs ? 'none' : history.exit;
   if (severity === 'routine') return null;
   const error = { text: shortenTracebacks(lines.join('\n'), '\n'), isFatal: false, atMs: atMs ?? undefined };
   if (atMs !== null && atMs < failingSinceMs) return severity === 'unknown' ? null : { ...error, isEarlier: true };
@@ -171,7 +162,7 @@ function judgeMessage(
 
 /** The words at the end of an error, which stay the same whichever request, client or log it is about. */
 export const getErrorReason = (text: string): string =>
-  pickQuote(text)
+  pickQuote(maskIds(text))
     .replace(/[a-f]*\d\w*/g, '0')
     .replace(/^.*: (?=.*[a-z] [a-z])/i, '');
 
@@ -179,17 +170,22 @@ export const getErrorReason = (text: string): string =>
 export function selectErrors(lines: readonly LogLine[], history: ProcessHistory): readonly LoggedError[] {
   const messages = groupMessages(lines);
   const distinct = new Map<string, LoggedError>();
+  const counts = new Map<string, number>();
   for (const [at, message] of messages.entries()) {
     const error = judgeMessage(message, at, messages, history);
     if (!error) continue;
     const frames = error.text.split('\n').filter(isFrame);
-    const signature = [(message.lines[0] ?? '').replace(/\d+/g, '0'), ...frames].join('\n');
+    const signature = [getWording(message.lines[0] ?? ''), ...frames].join('\n');
+    counts.set(signature, (counts.get(signature) ?? 0) + 1);
     // A run that is about to fail in the same way must not hide what ended the previous one.
     if (distinct.get(signature)?.isFatal && !error.isFatal) continue;
     distinct.delete(signature);
     distinct.set(signature, error);
   }
-  const errors = [...distinct.values()];
+  const errors = [...distinct].map(([signature, error]) => {
+    const count = counts.get(signature) ?? 1;
+    return count > 1 ? { ...error, count } : error;
+  });
   const byImportance = errors.toSorted(
     (a, b) => Number(a.isFatal) - Number(b.isFatal) || Number('kind' in a) - Number('kind' in b),
   );

@@ -1,3 +1,5 @@
+import { getWording, maskIds } from '../../domain/text/log-ids.js';
+
 /** Wraps a long line into pieces of up to 1,000 characters, which end at a comma or space if possible. */
 const LINE_PIECE = /.{1,1000}$|.{0,999}[, ]|.{1000}/gsu;
 
@@ -72,11 +74,11 @@ export function selectLines(text: string, { maxBytes, names, isNumbered }: Selec
 }
 
 function describeHiddenErrors(lines: readonly string[], shown: readonly string[]): string {
-  const [texts, shapes] = [new Set(shown), new Set(shown.map(getShape))];
+  const [texts, wordings] = [new Set(shown), new Set(shown.map(getWording))];
   const hidden = lines.filter((line) => ERROR.test(line) && !texts.has(line));
   if (hidden.length === 0) return '[no line that was left out looks like an error]';
-  const unlike = hidden.filter((line) => !shapes.has(getShape(line)));
-  return `[error lines left out: ${hidden.length}, of which ${unlike.length} are unlike those shown]`;
+  const unlike = hidden.filter((line) => !wordings.has(getWording(line)));
+  return `[error lines left out: ${hidden.length}, of which ${unlike.length} are unlike those shown in wording]`;
 }
 
 /** Returns, for each line, the index of the nearest line at or above it that is not indented. */
@@ -89,8 +91,7 @@ function findParents(lines: readonly string[]): number[] {
 }
 
 /** Ignores IDs and the digits of a number, but not its length, so that a much larger value stands out. */
-const getShape = (line: string): string =>
-  line.replace(/\b[\da-f-]{8,}\b/g, (word) => (/[a-f]/.test(word) ? '#' : word)).replace(/\d/g, '0');
+const getShape = (line: string): string => maskIds(line).replace(/\d/g, '0');
 
 /** Returns the index of the last line of each shape, starting with those that have the least common words. */
 function rankByRarity(lines: readonly string[]): number[] {

@@ -74,7 +74,7 @@ it.each([
 ])('leads with what a comparison missed, and not with "0 differences": %j', (rest, gap) => {
   const body = JSON.stringify({ ...comparisonWith(rest), differences: [] });
 
-  expect(subject.describeResponse?.(buildDiffCall('app-1'), body)).toBe(`app-1: ${gap}, 0 errors`);
+  expect(subject.describeResponse?.(buildDiffCall('app-1'), body)).toBe(`app-1: ${gap}`);
   expect(subject.condenseResponse?.(buildDiffCall('app-1'), body)?.slice(0, gap.length)).toBe(gap);
 });
 

@@ -1,8 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { findFatalError, labelError } from '../../../src/domain/drift/recorded.js';
-import { listErrors } from '../../../src/drift/snapshot/errors.js';
+import { renderComparison, summarizeComparison } from '../../../src/drift/compare/render.js';
+import { markOlderErrors } from '../../../src/drift/signs.js';
+import { listErrors, listReadLogs } from '../../../src/drift/snapshot/errors.js';
 import { Records } from '../../../src/drift/snapshot/records.js';
-import { minutesAgo, NOW } from './comparisons.js';
+import { comparisonWith, minutesAgo, NOW } from './comparisons.js';
 import { buildSnapshot } from './snapshots.js';
 
 const JOURNAL = [
@@ -126,5 +128,73 @@ describe.each(['journal', 'container log'])('a message in the %s', (source) => {
     expect(label('running', [first])).toEqual(['error before this failure']);
     expect(label('running', [first, [2, 'request for ben failed: Too many connections']])).toEqual(['error']);
     expect(label('running', [first, [2, 'cannot write']])).toEqual(['error before this failure', 'error']);
+  });
+});
+
+it("does not blame a failed start on what the previous run's clients did", () => {
+  const time = Math.floor(Date.parse(minutesAgo(5)) / 1000);
+  const error = `${time}: Client <unknown> disconnected due to protocol error.`;
+  const errors = read(['/broker.log', 5, `${error}\n${time}: New connection from 192.0.2.1:4000 on port 1883.`]);
+  expect(errors.filter(({ source }) => source === '/broker.log')).toMatchObject([{ text: error, isFatal: false }]);
+});
+
+describe('the logs of a running node', () => {
+  const LIMITS = { errors: 6, differences: 6, processes: 0, linesPerFile: 6, lineLength: 600 };
+  const file = (tail: string) => ['real', '/app.log', '/app.log', 'tail', '/app.log', `${tail}.`];
+
+  function compare(fields: readonly string[], newBytes = 1_000_000) {
+    const getInodes = (sizeBytes: number) => ({
+      '/app.log': { type: 'file', number: '7', sizeBytes, modifiedAtMs: Date.parse(minutesAgo(0)) },
+    });
+    const collection = {
+      records: new Records(`${fields.join('\0')}\0`),
+      snapshot: buildSnapshot({ inodes: getInodes(10 + newBytes) }),
+      report: { failure: null },
+      clock: { zone: 'Z', offsetMs: 0 },
+    };
+    const options = {
+      sinceMs: Date.parse(minutesAgo(15)),
+      healthy: { inodes: getInodes(10) },
+      isFailing: false,
+      secrets: [],
+    };
+    const read = { errors: listErrors(collection, options), logs: listReadLogs(collection, options) };
+    return { ...comparisonWith(read), differences: [] };
+  }
+
+  it('give whole lines, however much the log grew between the reads of its size and its end', () => {
+    const line = 'stream_socket_client(): Unable to connect to café';
+    for (let newBytes = 1; newBytes <= Buffer.byteLength(line) + 1; newBytes++)
+      expect(compare(file(`an old error\n${line}\n`), newBytes).errors).toMatchObject([{ text: line }]);
+  });
+
+  it("drop the cut first line of a container's log", () => {
+    const log = `nt(): Unable to connect\n${`${minutesAgo(1)} [INFO] ok\n`.repeat(2_000)}`;
+    expect(compare(['out', 'container log', log]).errors).toEqual([]);
+  });
+
+  it.each([
+    ['no log was read', []],
+    ['no error recognised in /app.log (last 15 min)', file('ok\n')],
+    ['no error recognised in /app.log (last 99 lines)', file(`${'x'.repeat(1_000)}\n`.repeat(100))],
+    [
+      "no error recognised in its unit's journal (last 3 min)",
+      ['out', 'journal', `${minutesAgo(3)} h app[1]: ok\n`.repeat(150)],
+    ],
+  ])('are named with an absence: %s', (text, fields) => {
+    expect(summarizeComparison(compare(fields))).toContain(text);
+    expect(renderComparison(compare(fields), LIMITS).errors).toEqual([text]);
+  });
+
+  it('do not bring back the errors of an incident that has ended', () => {
+    const log = `${minutesAgo(12)} ERROR socket\n${minutesAgo(6)} ERROR noise\n${minutesAgo(1)} ERROR inodes\n`;
+    const comparison = JSON.parse(markOlderErrors(JSON.stringify(compare(file(log))), minutesAgo(2), minutesAgo(10)));
+    expect(summarizeComparison(comparison)).toMatch(/ 1 error$/);
+    expect(renderComparison(comparison, LIMITS).errors).toEqual([
+      expect.stringMatching(/^error \(.*inodes$/),
+      expect.stringMatching(/^error before this failure \(.*6 min ago.*noise$/),
+      expect.stringMatching(/^left out: 1 error/),
+      expect.stringMatching(/^logs read/),
+    ]);
   });
 });

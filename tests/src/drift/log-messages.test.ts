@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { isStrongClue } from '../../../src/domain/drift/recorded.js';
-import { parseLogTime, selectErrors } from '../../../src/drift/snapshot/log-messages.js';
+import { selectErrors } from '../../../src/drift/snapshot/log-messages.js';
+import { parseLogTime } from '../../../src/drift/snapshot/log-time.js';
 import { buildTraceback } from '../../support/tracebacks.js';
 
 const select = (log: string, hasExited = true) =>
@@ -15,8 +16,14 @@ it.each([
   '41:M 02 Jan 2026 05:04:05.678 * Ready',
   '{"level":"info","ts":"2026-01-02T03:04:05.678Z"}',
   '2026-01-02 03:04:05.678 UTC [7] LOG:  ready',
+  '[Fri Jan 02 05:04:05.678123 2026] [proxy:error] [pid 7] AH00957',
+  '02-Jan-2026 05:04:05.678 general: error: zone',
+  '[02-Jan-2026 03:04:05.678 UTC] PHP Warning: x',
+  'E [02/Jan/2026:04:04:05.678 +0100] no printer',
+  '1767323045.678 12 192.0.2.1 TCP_MISS/503',
+  'Jan  2 05:04:05.678 mail-1 imap: expires 2030-01-01 00:00:00',
 ])('reads the time of %s', (line) => {
-  expect(parseLogTime(line, '+0200')).toBe(Date.parse('2026-01-02T03:04:05.678Z'));
+  expect(parseLogTime(line, '+0200', Date.parse('2026-03-01'))).toBe(Date.parse('2026-01-02T03:04:05.678Z'));
 });
 
 it('keeps the fields of a fatal line once, however often the process restarted', () => {
@@ -24,14 +31,18 @@ it('keeps the fields of a fatal line once, however often the process restarted',
 [2026/01/02 03:04:0${second}.100 +00:00] [FATAL] [a.rs:2] ["cannot open"] [path=/data/db]`;
 
   expect(select(`${run(1)}\n${run(2)}`)).toEqual([
-    { text: '[2026/01/02 03:04:02.100 +00:00] [FATAL] [a.rs:2] ["cannot open"] [path=/data/db]', isFatal: true },
+    {
+      text: '[2026/01/02 03:04:02.100 +00:00] [FATAL] [a.rs:2] ["cannot open"] [path=/data/db]',
+      isFatal: true,
+      count: 2,
+    },
   ]);
 });
 
 it('keeps a panic of several lines together', () => {
   const panic = "thread 'main' panicked at src/main.rs:4:\nno such directory /data\nnote: run with a backtrace";
 
-  expect(select(`${panic}\n${panic}`)).toEqual([{ text: panic, isFatal: true }]);
+  expect(select(`${panic}\n${panic}`)).toEqual([{ text: panic, isFatal: true, count: 2 }]);
 });
 
 it('counts the last error as fatal only if the process exited', () => {
@@ -95,4 +106,25 @@ it("keeps the application's frames of each different traceback", () => {
     ['in orders', 'in render', 'TypeError'],
     ['in products', 'in render', 'TypeError'],
   ]);
+});
+
+it('puts a time without a year in the past, and does not guess a named zone', () => {
+  expect(parseLogTime('Dec 31 23:59:00.000 x', 'Z', Date.parse('2027-01-01'))).toBe(Date.parse('2026-12-31T23:59Z'));
+  expect(parseLogTime('[02-Jan-2026 03:04:05 Europe/Berlin] PHP Warning', 'Z')).toBeNull();
+});
+
+it.each([
+  ['open(/tmp/sess_ID) failed', 'k3j9vq0hbl7o2mfe8rt5u1cdna', 'pqobnvlrhtkeugmsdijcafbqlo'],
+  ['imap-login: SSL_accept() failed, session=<ID>', 'Zk3+/xFHAIkKUwAL', 'qPrWxRFHbIkKUwAL'],
+  ['lmtp(sales)<41><ID>: save failed', 'Zk3+/xFHAIkKUwAL', 'qPrWxRFHbIkKUwAL'],
+  ['ID: to=<a@corp.test>, connection refused', '4F2A31C0D3', 'B71E0AA92C'],
+])('counts the repeats of `%s` as one error', (line, ...ids) => {
+  expect(select(ids.map((id) => line.replace('ID', id)).join('\n'), false)).toMatchObject([{ count: 2 }]);
+});
+
+it.each([
+  ['postgres15', 'mariadb10'],
+  ['<ConnectionPool>', '<SessionManager>'],
+])('keeps the errors about %s and %s apart', (...names) => {
+  expect(select(names.map((name) => `1767323045: ${name} failed`).join('\n'), false)).toHaveLength(2);
 });

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
@@ -35,15 +35,31 @@ it('reads nothing for an error that is not about a file, or for a secret', async
   expect(await describePaths(`bad value in ${dir}/body`, '/etc/shadow: Permission denied')).toEqual([]);
 });
 
-it.each(['status=200/CHDIR', 'status=10/USR1.', 'status=99/n/a', 'attempt 2/5', 'I/O error', 'Input/output error'])(
-  'does not take `%s` for a path',
-  async (words) => {
-    const lines = await describePaths(`${words} ${dir}/body: Permission denied`);
-    expect(lines).toEqual([expect.stringContaining('/body is a directory')]);
-  },
-);
+it.each([
+  'status=200/CHDIR',
+  'status=10/USR1.',
+  'status=99/n/a',
+  'attempt 2/5',
+  'I/O error',
+  'Input/output error',
+  '[2027/01/03 03:15:50]',
+  '[03/Jan/2027:03:15:50]',
+  '1/3/2027',
+])('does not take `%s` for a path', async (words) => {
+  const lines = await describePaths(`${words} ${dir}/body: Permission denied`);
+  expect(lines).toEqual([expect.stringContaining('/body is a directory')]);
+});
 
 it('runs nothing that a path contains', async () => {
   await describePaths(`${dir}/$(touch\${IFS}ran)/x: Permission denied`);
   expect(existsSync(join(dir, 'ran'))).toBe(false);
+});
+
+it.each([
+  ['body', 'is a directory'],
+  ['gone', 'is missing'],
+])('describes a symlink to `%s` as a symlink', async (target, state) => {
+  symlinkSync(target, join(dir, `to-${target}`));
+  const [line] = await describePaths(`${dir}/to-${target}: Permission denied`);
+  expect(line).toContain(`path: ${dir}/to-${target} is a symlink to ${target}, which ${state}`);
 });

@@ -32,3 +32,13 @@ it('says whether errors were left out', () => {
   expect(getNote('served')).toBe('[no line that was left out looks like an error]');
   expect(getNote('failed')).toMatch(/^\[error lines left out: 2\d\d, of which 0 are unlike/);
 });
+
+it('does not call errors unlike if only their IDs and numbers differ', () => {
+  const lines = Array.from(
+    { length: 200 },
+    (_, at) => `login failed after ${at ** 3} ms, session=<${btoa(`${at ** 5}-session`)}>`,
+  );
+  expect(selectLines(lines.join('\n'), { maxBytes: 500, names: [], isNumbered: true })).toMatch(
+    /of which 0 are unlike/,
+  );
+});
