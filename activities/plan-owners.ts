@@ -1,4 +1,6 @@
 import type { Step, StepDraft } from '../src/domain/approval/proposal.js';
+import type { Labels } from '../src/domain/dispatch/alert-labels.js';
+import { buildEnvironmentTest, readScope } from '../src/domain/dispatch/alert-scope.js';
 import { getActionSubject } from '../src/domain/ids.js';
 import { forbid, type Refusal } from '../src/policy/changes/refusal.js';
 import { reuseRecentResponses } from '../src/subject/attach.js';
@@ -38,6 +40,8 @@ export function resolveOwners(
   for (const service of new Set(given.flatMap((draft) => draft.service ?? []))) {
     const context = findVisibleService(contexts, name, service);
     if (!context) return { ...owners, drafts: given, refusal: refuseUnseen(contexts, name, service) };
+    const foreign = checkAlertScopes(contexts, context, input);
+    if (foreign) return { ...owners, drafts: given, refusal: foreign };
     owners.others.set(service, open(context));
   }
   const starts = given.flatMap(({ service }, at) => (at === 0 || service !== given[at - 1]?.service ? at : []));
@@ -64,6 +68,20 @@ function refuseUnseen(contexts: SubjectContexts, own: string, service: string): 
   const visible = listSome(listVisibleServices(contexts, own).map(({ subject }) => subject.name));
   return refuse(
     `a ticket of ${own} cannot change ${service}: the service must exist, have the same \`environment\` and not be \`private\` (such services: ${visible})`,
+  );
+}
+
+/** The alerts of every environment that Medic does not watch share a subject with those that name none. */
+function checkAlertScopes(
+  contexts: SubjectContexts,
+  { subject, environment }: SubjectContext,
+  { alertScopes = [] }: PolicyEvaluationInput,
+): Refusal | null {
+  const configured = [{ environment }, ...contexts.values()].flatMap((one) => one.environment ?? []);
+  const fits = (labels: Labels) => buildEnvironmentTest(labels, configured, (name) => contexts.has(name))(environment);
+  if (alertScopes.length === 0 || alertScopes.some(fits)) return null;
+  return refuse(
+    `an alert from ${listSome(alertScopes.map(readScope))} cannot change ${subject.name}, which is in ${environment}`,
   );
 }
 

@@ -7,7 +7,7 @@ import { getPolicyActionName } from '../src/domain/approval/proposal.js';
 import { listStepServices, viewStepFrom } from '../src/domain/approval/services.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
 import { serializeCall } from '../src/domain/diagnosis/query.js';
-import { type Instant, instant, msBetween } from '../src/domain/ids.js';
+import { type Instant, instant, isImplicitSubject, msBetween } from '../src/domain/ids.js';
 import { MAX_STATE_AGE_SAMPLES } from '../src/domain/profile.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
 import type { ApprovalRequest, Authority } from '../src/policy/authority.js';
@@ -211,9 +211,22 @@ export const scopeToOwner = (own: string, cause: Cause, step: Step): { cause: Ca
 
 type AuthorityDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority'>;
 
-export async function loadAutonomy(deps: AuthorityDeps, subject: string): Promise<Autonomy> {
+/**
+ * Returns the autonomy that a subject has in some steps of a ticket of `own`. An alert of no service leaves the decision
+ * to the services that the steps change, unless medic.yaml limits its host.
+ */
+export async function loadAutonomy(
+  deps: AuthorityDeps,
+  subject: string,
+  { own, steps }: { readonly own: string; readonly steps: readonly Step[] },
+): Promise<Autonomy> {
   const [{ autonomy }, authority] = await Promise.all([deps.policy(subject), deps.authority()]);
-  return getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
+  const changed = listStepServices(
+    steps.filter(({ isCheck, service }) => service || !isCheck),
+    own,
+  );
+  const defers = subject === own && isImplicitSubject(own) && changed.length > 0 && !changed.includes(own);
+  return getEffectiveAutonomy(defers ? 'ask' : autonomy, authority.autonomy[subject]);
 }
 
 /** Builds a request for each service that the steps touch. Nobody can approve if one, or the ticket's, only observes. */
@@ -227,13 +240,15 @@ export async function loadApprovalRequests(
 ): Promise<PlanRequests> {
   const authority = await deps.authority();
   const load = async (subject: string): Promise<ApprovalRequest> => {
-    const { environment, autonomy } = await deps.policy(subject);
+    const [{ environment }, autonomy] = await Promise.all([
+      deps.policy(subject),
+      loadAutonomy(deps, subject, { own, steps }),
+    ]);
     const seen = steps.flatMap((step) => {
       const affected = step.affects?.find(({ service }) => service === subject);
       return affected ? viewStepFrom(affected, step) : (step.service ?? own) === subject ? step : [];
     });
-    const inForce = getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
-    return { subject, environment, autonomy: inForce, ruling, steps: seen };
+    return { subject, environment, autonomy, ruling, steps: seen };
   };
   const all = await Promise.all([...new Set([own, ...listStepServices(steps, own)])].map(load));
   const observed = all.find(({ autonomy }) => autonomy === 'observe');

@@ -51,7 +51,7 @@ export async function addServiceConsent(
   if (ruling.kind === 'read') return ruling;
   const others = listOtherServices([step], own);
   const services = [own, ...others];
-  const levels = await Promise.all(services.map((name) => loadAutonomy(deps, name)));
+  const levels = await Promise.all(services.map((name) => loadAutonomy(deps, name, { own, steps: [step] })));
   const observed = services[levels.indexOf('observe')];
   const observeOnly = {
     code: 'MEDIC_POLICY_OBSERVE',

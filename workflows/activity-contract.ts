@@ -24,6 +24,7 @@ import type { Probe } from '../src/domain/diagnosis/probe.js';
 import type { ProbeCheck } from '../src/domain/diagnosis/probe-check.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
 import type { OtherTicket } from '../src/domain/diagnosis/reasoner-input.js';
+import type { Labels } from '../src/domain/dispatch/alert-labels.js';
 import type { Lease } from '../src/domain/dispatch/dispatcher.js';
 import type { LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.js';
 import type { ObservedRecovery } from '../src/domain/drift/recovery.js';
@@ -478,6 +479,8 @@ export interface PolicyEvaluationInput extends ActionScope, RestartQuestion {
   readonly applied?: readonly PreparedChange[];
   /** The changes of the ticket's other plans that are still in effect, oldest first. Omitted if there are none. */
   readonly appliedBefore?: readonly PreparedChange[];
+  /** For alerts of no service, the labels that name their environments and clusters. */
+  readonly alertScopes?: readonly Labels[];
 }
 
 export interface PolicyEvaluation extends RestartAnswer {

@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import type { WebTool } from '../../src/config/tools.js';
 import { type AlertEstate, resolveAlert } from '../../src/domain/dispatch/resolve-alert.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
+import { formatCountWithNoun, formatFirst } from '../../src/domain/render/format-values.js';
 import {
   type AskPrometheus,
   connectPrometheus,
@@ -136,7 +136,7 @@ export async function writeAlertSettings(
 }
 
 const UNTIED = {
-  'unknown-host': 'about hosts that are not in the inventory',
+  'unknown-host': 'about URLs or hosts that are not in the inventory',
   nothing: 'without a host or workload in their labels',
   'no-series': 'without any series now',
   failed: 'not checked, because the query failed or time ran out',
@@ -145,6 +145,7 @@ const UNTIED = {
 const SURVEY_MS = 30_000;
 const QUERIES_AT_ONCE = 4;
 const MAX_NAMED = 3;
+const MAX_SERVICES = 10;
 
 /** Counts the alert rules that Medic can tie to the file's hosts and workloads. */
 export async function describeRules(config: MedicConfig): Promise<string[]> {
@@ -165,8 +166,19 @@ export async function describeRules(config: MedicConfig): Promise<string[]> {
       return names.length > 0 ? `  ${names.length} ${text}: ${names.slice(0, MAX_NAMED).join(', ')}${more}` : [];
     }),
     ...(ties.includes('unknown-host')
-      ? ['Medic logs in only to the hosts under `inventory` or `hosts` in medic.yaml.']
+      ? ['Medic looks up no names in DNS. If such a name is a machine, add it to `inventory` or `hosts` in medic.yaml.']
       : []),
+    ...(ties.includes('unknown-host') || ties.includes('nothing') ? describeRemedy(config) : []),
+  ];
+}
+
+function describeRemedy({ subjects }: MedicConfig): string[] {
+  const names = subjects.map(({ name }) => name);
+  const choice =
+    names.length > 0 ? `one of ${formatFirst(names, MAX_SERVICES)}` : 'a name under `services` in medic.yaml';
+  return [
+    'Medic still investigates an alert that it cannot tie, and any repair needs an approval.',
+    `To tie a rule to its service, add \`medic_subject: SERVICE\` to its \`labels\`. SERVICE is ${choice}.`,
   ];
 }
 

@@ -138,7 +138,9 @@ export const SharedHost = z
     autonomy: z
       .enum(['observe', 'ask'])
       .optional()
-      .describe('With `ask`, approved repairs may run for alerts that belong to no service. The default is `observe`.'),
+      .describe(
+        'With `ask`, approved repairs may run for alerts that belong to no service, and with `observe` none. By default, only declared services are repaired.',
+      ),
     alias: z.string().min(1).optional().describe("Another name, such as the host's full name in an inventory."),
   })
   .check(...HOST_RULES)

@@ -16,7 +16,11 @@ export function buildAlertEstate(estate: Estate, contexts: SubjectContexts = new
   for (const [name, { subject }] of contexts) {
     // A service's context is replaced when it changes owner.
     const findNodeAt = (address: string) => contexts.get(name)?.findNodeAt?.(address) ?? null;
-    services.set(name, { ...services.get(name), findNodeAt, alertNames: subject.alertNames });
+    const serves = (address: string) => {
+      const api = findNodeAt(address) === null ? undefined : contexts.get(name)?.endpoints()[address];
+      return api !== undefined && !subject.tools?.includes(api);
+    };
+    services.set(name, { ...services.get(name), findNodeAt, serves, alertNames: subject.alertNames });
   }
   const hosts = estate.hosts.map((host) => ({
     // A container can have the address of the machine that runs it.

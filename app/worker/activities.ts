@@ -70,7 +70,7 @@ import type { SelfMonitor } from './self-monitor.js';
 import { buildSelfScope, createReadOnlyCheck } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
 import type { SettingsTracker } from './settings-tracker.js';
-import { loadSubjectPolicy } from './subject-policy.js';
+import { getAuthority, loadSubjectPolicy } from './subject-policy.js';
 
 export interface ActivityDeps {
   readonly settings: WorkerSettings;
@@ -148,7 +148,7 @@ function buildSharedDeps(deps: DiagnosisDeps) {
     },
     agent: (name) => loadAgent(isFileAgent(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
     async authority() {
-      const { authority } = await reloadMedicConfig(settings.configFile, await knownNames());
+      const authority = getAuthority(await reloadMedicConfig(settings.configFile, await knownNames()));
       return safety?.limitAuthority(authority) ?? authority;
     },
     confirmSettings: async (services) => safety?.confirm(services),

@@ -1,9 +1,12 @@
 import { loadPolicy } from '../../src/config/policy.js';
 import { isImplicitSubject } from '../../src/domain/ids.js';
+import { memoizeByObject } from '../../src/domain/memoize.js';
+import type { Authority } from '../../src/policy/authority.js';
 import { getEffectiveAutonomy, type PolicyFile } from '../../src/policy/policy-file.js';
 import { reloadMedicConfig } from '../config/config-reloader.js';
 import { type Estate, planImplicitSubjects } from '../config/implicit-subjects.js';
 import { knownNames } from '../config/known-names.js';
+import type { MedicConfig } from '../config/medic.js';
 import { DEFAULT_ENVIRONMENT } from '../config/shared-hosts.js';
 import type { FleetSubject } from '../config/subject.js';
 import type { WorkerSettings } from './settings.js';
@@ -33,6 +36,14 @@ async function loadImplicitPolicy(name: string, settings: Settings): Promise<Pol
   const environment = (current ?? started)?.environment ?? DEFAULT_ENVIRONMENT;
   return { version: 1, environment, autonomy: current?.host?.autonomy ?? 'observe', preApproved: [] };
 }
+
+/** Returns who may approve what. A host that is set to `observe` also keeps its tickets from repairing any service. */
+export const getAuthority = memoizeByObject((config: MedicConfig): Authority => {
+  const limits = [...planImplicitSubjects(config).byName.values()].flatMap(({ name, host }) =>
+    host?.autonomy === 'observe' ? [[name, host.autonomy] as const] : [],
+  );
+  return { ...config.authority, autonomy: { ...config.authority.autonomy, ...Object.fromEntries(limits) } };
+});
 
 async function reloadSubject(
   started: FleetSubject,

@@ -12,7 +12,7 @@ import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { createDispatcherState, type DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
 import { grantLease, releaseLease } from '../../src/domain/dispatch/lease.js';
 import { NO_MAINTENANCE, openWindow } from '../../src/domain/dispatch/maintenance.js';
-import { getActionSubject, instant } from '../../src/domain/ids.js';
+import { getActionSubject, instant, isImplicitSubject, ticketId } from '../../src/domain/ids.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { openFolder } from '../../src/evidence/folder.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
@@ -56,8 +56,16 @@ const read = (service: string) => dispatchers.get(service) ?? createDispatcherSt
 const update = (service: string, part: Partial<DispatcherState>) =>
   void dispatchers.set(service, { ...read(service), ...part });
 
-function withPlan(steps: readonly StepDraft[], work: (ticket: TicketHandle) => Promise<unknown>) {
-  const deps = { ...estate.deps, journalDir: join(folder, 'journal') };
+function withPlan(
+  steps: readonly StepDraft[],
+  work: (ticket: TicketHandle) => Promise<unknown>,
+  input = ticketInput(FAST_VERIFICATION),
+) {
+  const policy = async (name: string) => ({
+    ...(await estate.deps.policy()),
+    ...(isImplicitSubject(name) && { autonomy: 'observe' as const, preApproved: [] }),
+  });
+  const deps = { ...estate.deps, policy, journalDir: join(folder, 'journal') };
   const mocks = createMockActivities(createActivityCalls());
   const { proposal } = PROPOSE_STEP as Extract<NextStep, { kind: 'propose' }>;
   const propose: NextStep = { kind: 'propose', proposal: { ...proposal, steps } };
@@ -86,7 +94,7 @@ function withPlan(steps: readonly StepDraft[], work: (ticket: TicketHandle) => P
       },
     }),
   };
-  return withTicket(temporal, { activities, input: ticketInput(FAST_VERIFICATION) }, work);
+  return withTicket(temporal, { activities, input }, work);
 }
 
 const waitForEvent = (ticket: TicketHandle, wanted: Record<string, unknown>) =>
@@ -197,4 +205,66 @@ describe('a plan across two other services', () => {
       expect([read('links').lease, read('cache').lease]).toEqual([null, null]);
     });
   });
+});
+
+describe.each(['alerts.other', 'host.web-1'])('a ticket of %s, which has no autonomy of its own,', (subject) => {
+  let count = 0;
+  function withAlert(steps: readonly StepDraft[], work: (ticket: TicketHandle) => Promise<unknown>, env = 'prod') {
+    const { subjectContexts } = estate.deps;
+    const own = subjectContexts.get('tikv')!;
+    subjectContexts.delete('tikv');
+    estate.configure(subject, { ...own, subject: { ...own.subject, name: subject } });
+    const { filing, ...input } = ticketInput(FAST_VERIFICATION);
+    const alert = { labels: { instance: 'http://portal.example/', env } };
+    const violations = filing.violations.map((one) => ({ ...one, alert }));
+    count += 1;
+    return withPlan(steps, work, {
+      ...input,
+      filing: { ...filing, id: ticketId(subject, count), subject, violations },
+    });
+  }
+  const expectRefusal = (code: string) => async (ticket: TicketHandle) => {
+    await waitForEvent(ticket, { ruling: expect.objectContaining({ code }) });
+    await waitForEvent(ticket, { type: 'moved', to: 'escalated' });
+    await abortTicket(ticket);
+    expect(listCommands()).toEqual([]);
+  };
+
+  it("repairs a service once that service's approver agrees, although its policy pre-approves the step", () =>
+    withAlert([bounce('cache')], async (ticket) => {
+      const question = await waitForApprovalRequest(ticket);
+      expect(await tryDecision(ticket, signedBy(LEA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
+      expect(listCommands()).toEqual([]);
+      await approve(ticket, [CAT]);
+      expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
+      expect(listCommands()).toEqual(['restart cache']);
+    }));
+
+  it.each(['links', 'cache', subject])('runs nothing if %s is set to observe', (name) => {
+    estate.autonomy[name] = 'observe';
+    return withAlert([bounce('links', 'bounce-cache')], expectRefusal('MEDIC_POLICY_OBSERVE'));
+  });
+
+  it('runs nothing if the plan also has a step of no service', () =>
+    withAlert([bounce('cache'), { ...bounce('tikv'), service: undefined }], expectRefusal('MEDIC_POLICY_OBSERVE')));
+
+  it('runs nothing for an alert from another environment', () =>
+    withAlert([bounce('cache')], expectRefusal('MEDIC_POLICY_SCOPE'), 'staging'));
+
+  it('runs nothing on a private service', () => {
+    estate.configure('cache', { isPrivate: true });
+    return withAlert([bounce('cache')], expectRefusal('MEDIC_POLICY_SCOPE'));
+  });
+
+  it('runs nothing while the service is frozen, or once it only observes', () =>
+    withAlert([bounce('cache')], async (ticket) => {
+      update('cache', { frozen: { by: 'cat', reason: 'sale', at: now() } });
+      await approve(ticket, [CAT]);
+      await waitForEvent(ticket, { type: 'gate', granted: false });
+      estate.autonomy.cache = 'observe';
+      update('cache', { frozen: null });
+      await waitForEvent(ticket, { type: 'acted', outcome: 'refused' });
+      await abortTicket(ticket);
+      expect(listCommands()).toEqual([]);
+    }));
 });

@@ -13,6 +13,7 @@ import {
 import { listOtherServices } from '../../src/domain/approval/services.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
+import { listAlertScopes } from '../../src/domain/dispatch/alert-scope.js';
 import { isImplicitSubject, proposalId } from '../../src/domain/ids.js';
 import { isAlert } from '../../src/domain/monitor/violation.js';
 import { buildRationaleSections } from '../../src/domain/render/card.js';
@@ -198,6 +199,7 @@ async function requestPolicyEvaluation(
         ...(Boolean(ran) && { isUnderway: true as const }),
         ...(applied.length > 0 && { applied }),
         ...(appliedBefore.length > 0 && { appliedBefore }),
+        ...(isImplicitSubject(state.subject) && { alertScopes: listAlertScopes(listAllViolations(state)) }),
         ...askAboutRestart(run),
       },
     ],

@@ -180,8 +180,12 @@ export const POLICY_DECISION_ORDER: readonly PolicyDecisionKind[] = [
   'forbidden',
 ];
 
+/** Of two decisions of one kind, the one that nobody can approve is the stricter. */
+const rankDecision = ({ kind, code }: PolicyDecision): number =>
+  2 * POLICY_DECISION_ORDER.indexOf(kind) + Number(kind !== 'forbidden' && code === 'MEDIC_POLICY_OBSERVE');
+
 export const getStrictestDecision = (rulings: readonly PolicyDecision[]): PolicyDecision =>
-  rulings.reduce((a, b) => (POLICY_DECISION_ORDER.indexOf(b.kind) > POLICY_DECISION_ORDER.indexOf(a.kind) ? b : a), {
+  rulings.reduce((a, b) => (rankDecision(b) > rankDecision(a) ? b : a), {
     kind: 'read',
     reason: 'nothing to evaluate',
   });

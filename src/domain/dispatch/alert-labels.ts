@@ -70,16 +70,30 @@ export const listHostLabels = (labels: Labels): string[] => [
   ...readLabels(labels, ['address', 'target']),
 ];
 
-/** Reduces a name, an address with a port, a URL or `rabbit@mq-1` to one spelling of its host, without any lookup. */
-export function parseHost(text: string): string | null {
+/** Returns `HOST` or `HOST:PORT` from an address or a URL. */
+function readAuthority(text: string): string {
   const [authority = ''] = text
     .trim()
     .replace(/^[\w+.-]+:\/\//, '')
     .split(/[/?#]/);
-  const address = authority
+  return authority
     .replace(/^.*@/, '')
     .replace(/%[\w.-]+/, '')
     .toLowerCase();
+}
+
+/** Returns the port of an address or a URL, which for a web address may be its scheme's. */
+export function parsePort(text: string): number | null {
+  const [, port] = /^(?:\[.*\]|[^:]*):(\d+)$/.exec(readAuthority(text)) ?? [];
+  if (port) return Number(port);
+  const [scheme, secure] = /^(?:http|ws)(s)?:\/\//i.exec(text.trim()) ?? [];
+  if (!scheme) return null;
+  return secure ? 443 : 80;
+}
+
+/** Reduces a name, an address with a port, a URL or `rabbit@mq-1` to one spelling of its host, without any lookup. */
+export function parseHost(text: string): string | null {
+  const address = readAuthority(text);
   const [, name] = /^(\w[\w.-]*?)\.?(?::\d+)?$/.exec(address) ?? [];
   if (name) return name;
   const url = `http://${address.startsWith('[') ? address : `[${address}]`}`;

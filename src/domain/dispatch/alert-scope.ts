@@ -1,4 +1,5 @@
 import type { Target } from '../ids.js';
+import type { Violation } from '../monitor/violation.js';
 import type { Labels } from './alert-labels.js';
 
 const ENVIRONMENT_LABELS = [
@@ -26,6 +27,14 @@ const readFirst = (labels: Labels, names: readonly string[]) => names.map((name)
 export function readScope(labels: Labels): string {
   const names = [ENVIRONMENT_LABELS, CLUSTER_LABELS].flatMap((all) => readFirst(labels, all) ?? []);
   return [...new Set(names)].join('.').toLowerCase();
+}
+
+/** Lists the alerts' different scopes, each as the labels that name it. */
+export function listAlertScopes(violations: readonly Violation[]): Labels[] {
+  const scopes = violations
+    .flatMap(({ alert }) => (alert?.labels ? [alert.labels] : []))
+    .map((labels) => Object.fromEntries(Object.entries(labels).filter(([name]) => SCOPE_LABELS.includes(name))));
+  return [...new Map(scopes.map((labels) => [readScope(labels), labels])).values()];
 }
 
 /** Names repeat across clusters and environments, so a target such as `shop/cart@prod-eu` includes them. */

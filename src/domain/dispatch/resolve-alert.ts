@@ -5,6 +5,7 @@ import {
   listHostLabels,
   listUnitLabels,
   parseHost,
+  parsePort,
   readClusterObject,
   readInstance,
   readWorkload,
@@ -26,6 +27,8 @@ export interface AlertMatcher {
   readonly environment?: string;
   /** Returns the node at an address, or `null` if no node or several nodes match. */
   readonly findNodeAt?: (address: string) => Target | null;
+  /** Checks whether one of its nodes listens on exactly this `HOST:PORT`. */
+  readonly serves?: (address: string) => boolean;
   /** Matches the names of the usual alerts for this type of service. */
   readonly alertNames?: RegExp;
   /** The names of its systemd units and containers. */
@@ -65,11 +68,20 @@ export function resolveAlert({ labels }: { readonly labels: Labels }, estate: Al
   const addresses = workload?.name
     ? [workload.pod, ...(/kubelet|cadvisor/.test(labels.job ?? '') ? [] : readInstance(labels))]
     : [...readInstance(labels), labels.address, labels.store, ...(host?.names ?? hostLabels.map(parseHost))];
-  const findNode = ({ findNodeAt }: AlertMatcher = {}) =>
-    [labels.medic_target, ...addresses].map((address) => address && findNodeAt?.(address)).find(Boolean) ?? null;
+  const endpoints = (workload?.name ? [] : hostLabels)
+    .filter((label) => !host || estate.findHost(label, fits) === host)
+    .flatMap((label) => listEndpoints(label, host));
+  const findServed = ({ serves }: AlertMatcher) => endpoints.find((address) => serves?.(address));
+  const findNode = (service: AlertMatcher = {}) =>
+    [labels.medic_target, findServed(service), ...addresses]
+      .map((address) => address && service.findNodeAt?.(address))
+      .find(Boolean) ?? null;
 
   const candidates = new Map([...estate.services].filter(([, { environment }]) => fits(environment)));
-  const service = findService({ labels, workload, findNode, host: workload?.name ? null : host }, candidates);
+  const service = findService(
+    { labels, workload, findNode, findServed, host: workload?.name ? null : host },
+    candidates,
+  );
   if (service) return { kind: 'service', subject: service, target: findNode(estate.services.get(service)) };
   const unknown = (name?: string | null): ResolvedAlert => ({
     kind: 'nothing',
@@ -88,15 +100,26 @@ export function resolveAlert({ labels }: { readonly labels: Labels }, estate: Al
   return unknown([...node, ...readInstance(labels), ...hostLabels].map(parseHost).find(Boolean));
 }
 
+/** Spells an address or a URL as `HOST:PORT`, with each name that the configuration has for its host. */
+function listEndpoints(label: string, host?: AlertHost | null): string[] {
+  const port = parsePort(label);
+  const names = port === null ? [] : (host?.names ?? [parseHost(label) ?? []].flat());
+  return names.map((name) => (name.includes(':') ? `[${name}]:${port}` : `${name}:${port}`));
+}
+
 interface Clues {
   readonly host?: AlertHost | null;
   readonly labels: Labels;
   readonly workload: Workload | null;
   readonly findNode: (service: AlertMatcher) => Target | null;
+  readonly findServed: (service: AlertMatcher) => string | undefined;
 }
 
 /** The owner of the alert's workload or node wins over a name, because names such as `job` repeat across environments. */
-function findService({ labels, workload, findNode, host }: Clues, services: AlertEstate['services']): string | null {
+function findService(
+  { labels, workload, findNode, findServed, host }: Clues,
+  services: AlertEstate['services'],
+): string | null {
   if (labels.medic_subject && services.has(labels.medic_subject)) return labels.medic_subject;
   const named = SUBJECT_LABELS.flatMap((label) => labels[label] ?? []).filter((name) => services.has(name));
   // A `medic_subject` label that matches none of the configured services refers to another cluster.
@@ -110,7 +133,9 @@ function findService({ labels, workload, findNode, host }: Clues, services: Aler
   const byName = list(({ alertNames }, name) => startsWithName(alertname, name) || alertNames?.test(alertname));
   const units = listUnitLabels(labels);
   const byWorkload = list((service) => workload && ownsWorkload(service, workload));
-  const owners = byWorkload.length > 0 ? byWorkload : byNode;
+  // An exporter's address is on every alert about what it measures.
+  const byPort = list((service) => findServed(service) && !service.units?.some((unit) => unit.includes('exporter')));
+  const owners = [byWorkload, byPort].find((found) => found.length > 0) ?? byNode;
   const getEnvironment = (name: string) => services.get(name)?.environment;
   const environments = [...owners.map(getEnvironment), host?.environment].filter(Boolean);
   const isNear = (name: string) =>

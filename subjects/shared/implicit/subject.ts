@@ -30,7 +30,8 @@ import {
   UNIT_ROLE,
 } from './units.js';
 
-const PROMPT = `This ticket is about the team's own alert, which belongs to no declared service. Medic has no checks here, so their silence says nothing about health.
+const PROMPT = `This ticket is about the team's own alert, whose labels name no declared service. Medic has no checks here, so their silence says nothing about health.
+- If the cause is in a neighbour, such as the one that serves the alert's URL, propose steps with that \`service\`.
 - A database can be queried only through a neighbour that declares it. Otherwise read a program's state from its exporter's metrics, such as {instance="ADDRESS",__name__=~".*WORD.*"}, and from its log and configuration files.
 - A host's nodes are the host itself and the units in the summary. A failed unit or a changed file need not be related to the alert.
 - Name the cause behind the symptom: what fills a disk and why, or why a unit exited. If no step can fix it, give the exact commands, and say what you could not check.`;

@@ -131,6 +131,17 @@ describe('an Alertmanager', () => {
 });
 
 describe('the commands', () => {
+  it('name the label that ties a rule about a URL, and do not request that URL', async () => {
+    const requests: unknown[] = [];
+    const site = await serveHttp(({ url }, answer) => answer.end(String(requests.push(url))));
+    const alerts = [{ labels: { ...labels, instance: site.origin }, state: 'firing' }];
+    replicas = [{ ...inState(), ...withRules({ alerts }) }];
+    const out = join(createTemporaryFolder(), 'medic.yaml');
+    const { err } = await runCli('init', '--prometheus', server.origin, '--out', out).finally(site.close);
+    expect(err).toContainEqual(expect.stringContaining('`medic_subject: SERVICE`'));
+    expect(requests).toEqual([]);
+  });
+
   it('all say that a server has no alerting rules', async () => {
     replicas = [{ ...inState(), ...withRules() }];
     const home = createTemporaryFolder();

@@ -5,12 +5,15 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { findAffectedServices } from '../../../activities/affected-services.js';
 import { getSubjectContext } from '../../../activities/subject-context.js';
 import { type Inquiry, withInquiry } from '../../../app/ask/inquiry.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
+import { buildAlertEstate } from '../../../app/intake/alert-estate.js';
 import { openRecordedContext } from '../../../app/replay/whatif/recorded-context.js';
 import { visitHost } from '../../../app/worker/host-snapshots.js';
-import { loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
+import { getAuthority, loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 import { serializeCall } from '../../../src/domain/diagnosis/query.js';
 import type { OpenTicket } from '../../../src/domain/dispatch/correlation.js';
+import { resolveAlert } from '../../../src/domain/dispatch/resolve-alert.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { openBaselineStore } from '../../../src/drift/snapshot/store.js';
@@ -222,3 +225,45 @@ it('trusts a snapshot only if no alert follows it', () =>
     ];
     expect(healthyAt).toEqual([10, 10, 10, 10, 30]);
   }));
+
+it('limits the tickets of a host only if it is set to observe', async () => {
+  configure({ hosts: [DB, { name: 'web-1', address: '127.0.0.2', autonomy: 'observe' }] });
+  expect(getAuthority(await loadMedicConfig(configFile)).autonomy).toEqual({ 'host.web-1': 'observe' });
+});
+
+it('ties a URL or an address to the node that listens there', () => {
+  const hosts = [
+    { name: 'app-1', address: '127.0.0.2', transport: 'none' },
+    { name: 'v6', address: '::1', transport: 'none' },
+  ];
+  const ports = { web: 80, tls: 443, imap: 993, 'node-exporter': 9100 };
+  const subjects = [
+    ...Object.entries(ports).map(([name, port]) => ({ name, type: 'service', port, hosts: ['app-1', 'v6'] })),
+    { name: 'api', type: 'service', nodes: [81, 82].map((port) => ({ name: `api-${port}`, host: 'app-1', port })) },
+  ];
+  const expected = {
+    'http://app-1/a:993?b=:443': 'web app-1',
+    'HTTPS://ana:80@APP-1.example.com./': 'tls app-1',
+    'app-1:993': 'imap app-1',
+    'imaps://127.0.0.2:993': 'imap app-1',
+    'http://[::1]:993/': 'imap v6',
+    'https://[::1]': 'tls v6',
+    'http://app-1:82/health': 'api api-82',
+    'app-1': 'host.app-1 app-1',
+    'app-1:587': 'host.app-1 app-1',
+    'app-1:9100': 'host.app-1 app-1',
+    'http://app-1@portal.example/app-1': 'alerts.other portal.example',
+  };
+  return inEstate({ hosts, subjects }, async ({ settings, subjectContexts }) => {
+    const estate = buildAlertEstate(settings, subjectContexts);
+    const place = (labels: Record<string, string>) => {
+      const { subject, target } = resolveAlert({ labels }, estate);
+      return `${subject} ${target}`;
+    };
+    expect(Object.fromEntries(Object.keys(expected).map((instance) => [instance, place({ instance })]))).toEqual(
+      expected,
+    );
+    expect(place({ instance: 'app-1:993', medic_subject: 'web' })).toBe('web app-1');
+    expect(place({ instance: 'app-1:993', env: 'staging' })).toBe('alerts.other app-1@staging');
+  });
+});
