@@ -11,6 +11,10 @@ export interface Outage {
   symptom: Violation;
   /** When the latest sample or alert showed it. `null` if it did not, although the outage has not cleared yet. */
   seenMs: number | null;
+  /** When it began, according to the latest sample or alert that showed it. */
+  seenSince?: Violation['since'];
+  /** True once this worker has paged for the failure that began at `seenSince`, even if another resolves that page. */
+  hasPaged?: boolean;
   /** For an alert, when a poll last listed it. */
   listedMs?: number;
   /** When it began, or when it was last silenced or part of a known mass failure. */
@@ -102,7 +106,9 @@ export class Outages {
   #see(seen: Pick<Outage, 'id' | 'subject' | 'symptom'>, sinceMs: number): void {
     if (isAlert(seen.symptom) && (this.#bySubject.get(seen.subject)?.size ?? 0) >= MAX_OUTAGES_PER_SERVICE) return;
     const outage = this.add(seen, sinceMs);
-    // Each run of the monitor dates a failure anew.
+    // Each run of the monitor dates a failure anew, and cannot tell whether it cleared since the last run.
+    if (outage.seenSince !== seen.symptom.since) outage.hasPaged = false;
+    outage.seenSince = seen.symptom.since;
     outage.symptom = { ...seen.symptom, since: outage.symptom.since };
     outage.seenMs = this.now();
   }

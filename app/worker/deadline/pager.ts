@@ -53,7 +53,7 @@ export class OutagePager {
 
   listUnpaged(outages: readonly Outage[]): Outage[] {
     const topics = this.#mapTopics();
-    return outages.filter((one) => !topics.has(one.id) && !findEntry(topics, one));
+    return outages.filter((one) => !one.hasPaged && !topics.has(one.id) && !findEntry(topics, one));
   }
 
   /** Pages once for all. If another worker's page went out while these were failing too, it is updated instead. */
@@ -76,6 +76,7 @@ export class OutagePager {
     });
     warn(`paged for an outage: ${text}`);
     this.#attempted = undefined;
+    for (const outage of unpaged) outage.hasPaged = true;
     for (const { id, subject, symptom } of unpaged) {
       const entry = { kind: 'outage', page, sentMs, id, subject, symptom: { ...symptom, message: '' } } as const;
       this.pages.add(entry);

@@ -281,6 +281,30 @@ describe('the deadline', () => {
     expect(sent).toEqual([]);
   });
 
+  it.each([
+    ['no longer samples', false],
+    ['still sees the failure', true],
+  ])('pages once from a worker that is cut off and %s, and again for a new failure', async (_, isSampling) => {
+    const { start, workers, fail, failing, pass, sent, countPages } = createWorld();
+    const cutOff = start();
+    fail('shop');
+    await pass(120);
+    const findings = { active: failing.get('shop'), suspect: [], judged: ['up'] };
+    const noteFindings = () => isSampling && cutOff.outages.noteFindings('shop', findings, ['up']);
+    workers.clear();
+    workers.add({ ...cutOff, outages: { noteFindings } });
+    start();
+    failing.set('shop', []);
+    await pass(300);
+    expect(countPages()).toBe(1);
+    expect(sent.at(-1)).toMatchObject({ over: true });
+    workers.clear();
+    workers.add(cutOff);
+    fail('shop');
+    await pass(110);
+    expect(countPages()).toBe(2);
+  });
+
   it('tries again while the pager is unreachable', async () => {
     const { world, start, fail, pass, countPages } = createWorld();
     start();
