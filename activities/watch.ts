@@ -48,7 +48,7 @@ export interface SampleGaps {
 export interface WatchShare {
   /** Returns the monitoring queue of the service's owner, if that is another worker. */
   findOtherQueue(subject: string): string | undefined;
-  /** Records that this worker is monitoring a service. Resolves once the service's context has its stored state. */
+  /** Records that this worker is monitoring a service. Waits for its stored state, unless the store is down or hangs. */
   begin(subject: string): Promise<{
     /** True once the service has another owner, or its context has to be opened again. */
     isOver(): boolean;

@@ -24,6 +24,8 @@ const SAVE_INTERVAL_MS = { least: 30_000, failing: 60_000, passing: 5 * 60_000 }
 const MONITORING_MS = 30_000;
 const TICKETS_INTERVAL_MS = 60_000;
 const TICKETS_TIMEOUT_MS = 5_000;
+/** After this long, samples go on without the stored past until it arrives, as they do while the store is down. */
+const LOAD_WAIT_MS = 10_000;
 
 /** Carries the past of a service's checks across restarts and workers. Only the worker that monitors it writes. */
 export class HistoryKeeper {
@@ -44,11 +46,13 @@ export class HistoryKeeper {
   /** Call it before the checks are evaluated. */
   load(listNodes: () => readonly Target[]): Promise<void> | undefined {
     if (this.#hasLoaded && this.deps.now() - this.#sampledAtMs < MONITORING_MS) return undefined;
-    this.#loading ??= this.#load(listNodes())
+    if (this.#loading) return this.#loading;
+    const reading = this.#load(listNodes())
       .catch((error: Error) => this.deps.warn(`cannot read the past values of the checks: ${error.message}`))
       .finally(() => {
         this.#loading = undefined;
       });
+    this.#loading = pTimeout(reading, { milliseconds: LOAD_WAIT_MS, fallback() {} });
     return this.#loading;
   }
 

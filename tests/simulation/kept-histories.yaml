@@ -603,3 +603,24 @@ a-new-symptom-leaves-a-handover-alone:
   events:
     - { kind: fault, atS: 180, lastsS: 360, node: shop/web-1, cause: vendor, check: errors-high }
     - { kind: fault, atS: 300, lastsS: 180, node: shop/web-1, cause: release, alert: warning HighLatency /checkout }
+
+a-worker-that-is-cut-off-does-not-repeat-a-resolved-page:
+  workers: 2
+  events:
+    - { kind: hang, atS: 150, lastsS: 180, what: temporal }
+    - { kind: fault, atS: 180, lastsS: 180, node: ledger/web-1, cause: vendor, check: errors-high }
+    - { kind: worker, atS: 300, lastsS: 240, what: is-cut-off, service: ledger }
+
+a-service-changes-worker-while-the-store-hangs:
+  workers: 2
+  events:
+    - { kind: worker, atS: 120, lastsS: 60, what: is-cut-off, service: billing }
+    - { kind: hang, atS: 150, lastsS: 180, what: store }
+    - { kind: fault, atS: 181, lastsS: 180, node: billing/web-1, cause: vendor, check: errors-high }
+
+a-restarted-worker-takes-a-service-while-the-store-hangs:
+  workers: 2
+  events:
+    - { kind: worker, atS: 120, lastsS: 60, what: stops, service: billing }
+    - { kind: hang, atS: 180, lastsS: 180, what: store }
+    - { kind: fault, atS: 181, lastsS: 180, node: billing/web-1, cause: vendor, check: errors-high }

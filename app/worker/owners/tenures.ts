@@ -1,3 +1,4 @@
+import pTimeout from 'p-timeout';
 import type { SubjectContexts } from '../../../activities/subject-context.js';
 import type { WatchShare } from '../../../activities/watch.js';
 import { memoizeByObject } from '../../../src/domain/memoize.js';
@@ -23,6 +24,7 @@ interface Tenure {
   /** How many services the context shares its polling budgets with. */
   readonly watched: number;
   opened: Promise<void>;
+  isOpening: boolean;
   renewAtMs: number;
   isOver: boolean;
 }
@@ -33,6 +35,8 @@ interface Tenure {
  */
 const MAX_SHARE_DRIFT = 1.5;
 const RETRY_MS = 30_000;
+/** Nobody samples a service while it changes worker, so this time comes out of an outage's two minutes. */
+const STORE_WAIT_MS = 5_000;
 
 /**
  * Opens a service afresh from the store when this worker gets it, and stores what it knows when it hands it on. A context
@@ -43,6 +47,7 @@ export class Tenures implements WatchShare {
   /** There can be several attempts for one service, because Temporal may retry one that is still running. */
   readonly #attempts = new Map<string, number>();
   readonly #countOwn;
+  #openedCount = 0;
 
   constructor(private readonly options: TenureOptions) {
     const { subjectContexts, owners, isShared } = options;
@@ -68,13 +73,16 @@ export class Tenures implements WatchShare {
     const before = this.#tenures.get(subject);
     const tenure =
       before && !this.#isOutdated(before) && !this.#hasDrifted(before) ? before : this.#take(subject, before);
-    await tenure.opened;
+    // While the store is down or hangs, monitoring goes on with the context that there is.
+    await this.#waitForStore(tenure.opened);
+    const wasOpening = tenure.isOpening;
     return {
-      isOver: () => this.#isOutdated(tenure) || !this.options.owners.isOwn(subject),
+      isOver: () =>
+        (wasOpening && !tenure.isOpening) || this.#isOutdated(tenure) || !this.options.owners.isOwn(subject),
       end: async (isCancelled: boolean) => {
         const isLeaving = isCancelled || !this.options.owners.isOwn(subject);
         if (isLeaving && this.options.isShared && this.#attempts.get(subject) === 1)
-          await this.#release(subject, tenure, isCancelled);
+          await this.#waitForStore(this.#release(subject, tenure, isCancelled));
         this.#countAttempts(subject, -1);
       },
     };
@@ -90,7 +98,14 @@ export class Tenures implements WatchShare {
   #create(): Tenure {
     const { term, all } = this.options.owners;
     const watched = Math.max(1, this.#countOwn(all));
-    return { term, watched, opened: Promise.resolve(), renewAtMs: Number.POSITIVE_INFINITY, isOver: false };
+    return {
+      term,
+      watched,
+      opened: Promise.resolve(),
+      isOpening: false,
+      renewAtMs: Number.POSITIVE_INFINITY,
+      isOver: false,
+    };
   }
 
   #isOutdated({ term, renewAtMs, isOver }: Tenure): boolean {
@@ -109,10 +124,12 @@ export class Tenures implements WatchShare {
     const mayWrite = async () => (!isShared || (await owners.confirm(tenure.term))) && !tenure.isOver;
     const open = async () => {
       if (before) await this.#finish(subject, before);
-      // While the store is down, monitoring goes on with the context that there is.
       if (!(await this.#open(subject, { mayWrite, watched: tenure.watched }))) tenure.renewAtMs = now() + RETRY_MS;
     };
-    tenure.opened = open();
+    tenure.isOpening = true;
+    tenure.opened = open().finally(() => {
+      tenure.isOpening = false;
+    });
     this.#tenures.set(subject, tenure);
     return tenure;
   }
@@ -133,12 +150,22 @@ export class Tenures implements WatchShare {
 
   #open(subject: string, opening: Opening): Promise<boolean> {
     return this.options.reopen(subject, opening).then(
-      () => true,
+      () => {
+        this.#openedCount += 1;
+        return true;
+      },
       (error: Error) => {
         this.options.warn(`cannot read the stored state of ${subject}: ${error.message}`);
         return false;
       },
     );
+  }
+
+  /** Services open one at a time, so this waits for as long as any of them does. After that, `work` goes on by itself. */
+  #waitForStore(work: Promise<void>): Promise<void> {
+    const before = this.#openedCount;
+    const fallback = async () => (this.#openedCount > before ? this.#waitForStore(work) : undefined);
+    return pTimeout(work, { milliseconds: STORE_WAIT_MS, fallback });
   }
 
   #countAttempts(subject: string, change: 1 | -1): void {
