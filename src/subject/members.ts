@@ -113,6 +113,11 @@ export type NodeRunner =
   /** It is not known what starts the process, so Medic finds the process by the port on which it listens. */
   | { readonly kind: 'unknown' };
 
+interface SettingsQuery {
+  readonly call: HttpCall;
+  parse(body: string): readonly (readonly [name: string, value: string])[];
+}
+
 /** How to read a node's runtime settings. */
 export interface RuntimeSettings {
   /** A query whose response is a JSON object, or a JSON list of alternating names and values. */
@@ -124,10 +129,10 @@ export interface RuntimeSettings {
    */
   readonly ignored?: RegExp;
   /**
-   * Settings that a second query reports in a format of its own. The name `PREFIX.*` gives the value of every setting
-   * with that prefix that is not listed. If the query fails, these settings are unknown.
+   * Settings that other queries report in formats of their own. The name `PREFIX.*` gives the value of every setting
+   * with that prefix that is not listed. If a query fails, its settings are unknown.
    */
-  readonly more?: { readonly call: HttpCall; parse(body: string): readonly (readonly [name: string, value: string])[] };
+  readonly more?: SettingsQuery | readonly SettingsQuery[];
   /** Set if the nodes of this role have one set of settings between them, so that a peer proves nothing about it. */
   readonly isShared?: true;
 }

@@ -19,7 +19,7 @@ Before you undo a scheduling change, refute that a store is dead, frozen or cut 
 <!-- end -->
 
 <!-- repair changed-settings|pd-config-changed|pinning-rule|pd-refuses-store -->
-A PD member's comparison shows changed settings and placement rules. Restore them with set-service-setting on that member, by full name (replication.strictly-match-label), never with curl or pd-ctl. placement-rules.GROUP is none, or the whole group as one line of JSON: {"rules":[{"id":"default","role":"voter","count":3}]} (see /pd/api/v1/config/placement-rule). PD checks a store's labels and version only when it starts. cluster-version can be set only to the lowest store version.
+A PD member's comparison shows changed settings, placement rules and leader-priority.NAME. Restore them with set-service-setting on that member, by full name (replication.strictly-match-label), never with curl or pd-ctl. placement-rules.GROUP is none, or the whole group as one line of JSON: {"rules":[{"id":"default","role":"voter","count":3}]} (see /pd/api/v1/config/placement-rule). PD checks a store's labels and version only when it starts. cluster-version can be set only to the lowest store version.
 <!-- end -->`;
 
 const NO_HOSTS_PROMPT = `Medic cannot query any host of this cluster, or use its keys. A refused connection only suggests a dead process, so say what an operator should check on the host.`;

@@ -5,6 +5,7 @@ import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import type { SettingAccess } from '../../src/subject/operations.js';
 import { buildPdMutation, buildPdQuery, buildRuleGroupQuery, buildStoreCall } from './services.js';
 import { findStore } from './state/lookup.js';
+import { listMemberSettings, MEMBER_PREFIX, PRIORITY_PREFIX } from './state/member-settings.js';
 import {
   acceptRuleGroup,
   DEFAULT_GROUP,
@@ -29,6 +30,9 @@ export function getSettingAccess(
     return { refusal: `a change of ${name} cannot be rolled back safely` };
   if (findStore(state, target)) return buildStoreAccess(target, name);
   if (name === 'cluster-version') return buildVersionAccess(state);
+  if (name.startsWith(MEMBER_PREFIX))
+    return { refusal: 'only a person may add or remove a PD member: see `pd-ctl member`' };
+  if (name.startsWith(PRIORITY_PREFIX)) return buildPriorityAccess(name);
   const group = name.startsWith(RULE_GROUP_PREFIX) ? name.slice(RULE_GROUP_PREFIX.length) : null;
   if (group === null) return buildPdAccess(name);
   return /^\w/.test(group) ? buildRuleGroupAccess(group) : { refusal: `${name} names no group of placement rules` };
@@ -48,6 +52,21 @@ const buildPdAccess = (name: string): SettingAccess => ({
     const isNumber = [value, prior].every((text) => /^-?\d+(\.\d+)?$/.test(text));
     return buildPdMutation('POST', '/config', JSON.stringify({ [name]: isNumber ? Number(value) : value }));
   },
+});
+
+const buildPriorityAccess = (name: string): SettingAccess => ({
+  read: buildPdQuery('/members'),
+  parse: (body) => new Map(listMemberSettings(body)).get(name) ?? null,
+  accept: (value) =>
+    /^-?\d{1,9}$/.test(value)
+      ? success(String(Number(value)))
+      : failure(`a leader priority is a whole number of up to 9 digits, not ${value}`),
+  write: (value) =>
+    buildPdMutation(
+      'POST',
+      `/members/name/${name.slice(PRIORITY_PREFIX.length)}`,
+      JSON.stringify({ 'leader-priority': Number(value) }),
+    ),
 });
 
 /** Stores enable features by the cluster version. Only the one that PD would derive by itself is known to be safe. */

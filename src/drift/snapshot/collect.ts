@@ -33,8 +33,8 @@ const MAX_VALUE_LENGTH = 1_000;
 
 function parseSettings(
   { status, body }: HttpResult,
-  further: HttpResult | null,
-  { ignored, more }: RuntimeSettings,
+  further: readonly (readonly [string, string])[],
+  { ignored }: RuntimeSettings,
   secrets: readonly string[],
 ): readonly Fact[] | null {
   const parsed = status === 200 ? parseJsonOrUndefined(body) : null;
@@ -45,8 +45,16 @@ function parseSettings(
   return pairs
     .filter(([name, value]) => !ignored?.test(name) && name.length + value.length <= MAX_VALUE_LENGTH)
     .slice(0, MAX_SETTINGS)
-    .concat(more && further?.status === 200 ? more.parse(further.body) : [])
+    .concat(further)
     .map(([name, value]) => ['setting', name, redactValue(name, value, secrets)]);
+}
+
+async function readMoreSettings({ more = [] }: RuntimeSettings, deps: CollectDeps, signal?: AbortSignal) {
+  const lists = [more].flat().map(async (query) => {
+    const { status, body } = await deps.http(query.call, signal);
+    return status === 200 ? query.parse(body) : [];
+  });
+  return (await Promise.all(lists)).flat();
 }
 
 function flatten(value: unknown, path: readonly string[]): (readonly [string, string])[] {
@@ -87,7 +95,7 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   const [{ records, clock, failure, needsMoreTime }, response, more] = await Promise.all([
     readNodeAndHost(node, options, deps),
     node.settings && readsSettings ? deps.http(node.settings.call, signal) : null,
-    node.settings?.more && readsSettings ? deps.http(node.settings.more.call, signal) : null,
+    node.settings && readsSettings ? readMoreSettings(node.settings, deps, signal) : [],
   ]);
   const report = parseManagerReport(records);
   const configured = listConfiguredSecrets(node, records, report);

@@ -15,6 +15,7 @@ const memberSchema = z.object({
   peer_urls: z.array(z.string()).nullish(),
   client_urls: z.array(z.string()).nullish(),
   binary_version: z.string().optional(),
+  leader_priority: z.number().optional(),
 });
 
 /** `/pd/api/v1/members`. A member that was added but never started has no name. */

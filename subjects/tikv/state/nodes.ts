@@ -7,6 +7,7 @@ import { describeRunner } from '../../shared/processes/describe-runner.js';
 import { buildPdQuery, buildStoreCall } from '../services.js';
 import type { PdMember, Store, TikvState } from '../state.js';
 import { findPdMember, findStore, getProcessStatus, isTiFlashStore } from './lookup.js';
+import { listMemberSettings } from './member-settings.js';
 import { listRuleGroupSettings } from './rule-groups.js';
 import { deployedByTiup } from './tiup.js';
 
@@ -105,7 +106,10 @@ const describeMember = ({ name, clientUrl, reach, startedAt }: PdMember): Cluste
   settings: {
     call: { ...buildPdQuery('/config'), node: name },
     ignored: LEADER_SETTINGS,
-    more: { call: { ...buildPdQuery('/config/placement-rule'), node: name }, parse: listRuleGroupSettings },
+    more: [
+      { call: { ...buildPdQuery('/config/placement-rule'), node: name }, parse: listRuleGroupSettings },
+      { call: { ...buildPdQuery('/members'), node: name }, parse: listMemberSettings },
+    ],
     isShared: true,
   },
 });
