@@ -47,6 +47,7 @@ import { EstateContexts } from './implicit-contexts.js';
 import { limitWriteWait, openJsonStore } from './json-store.js';
 import { lookNextDoor } from './next-door.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
+import { listReportedNodes } from './reported-nodes.js';
 import type { WarningUpdate } from './restart-notices.js';
 import { buildSelfScope } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
@@ -129,11 +130,17 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   type OwnState = ReturnType<typeof openOwnState>;
 
   /** An on-demand investigation logs nothing. It would otherwise take a change for logged before a worker has seen it. */
-  function openHistory(service: string, environment?: string): Pick<OpenDeps, 'logSeen' | 'isAlertOpen'> {
+  function openHistory(
+    service: string,
+    environment?: string,
+  ): Pick<OpenDeps, 'logSeen' | 'isAlertOpen' | 'listReportedNodes'> {
     const { changeLog, listTicketsOf, isOnDemand, now } = deps;
+    const listNeighbours = () =>
+      settings.subjects.filter((one) => one.environment === environment && one.name !== service);
     return {
       logSeen: isOnDemand ? undefined : openSeenLog(changeLog, { environment, service, now, warn }),
       isAlertOpen: listTicketsOf && createAlertCheck(() => listTicketsOf(service), now),
+      listReportedNodes: listTicketsOf && ((hostname) => listReportedNodes(listNeighbours(), hostname, listTicketsOf)),
     };
   }
 

@@ -55,6 +55,8 @@ export interface SubjectType<
   listSudoCommands?(settings: Settings): readonly string[];
   /** Lists the units or containers on a host, if they are not the host's `services`. */
   listUnits?(settings: Settings, host: string): readonly string[];
+  /** Lists the nodes that the settings themselves name, each with the name of its host. */
+  listDeclaredNodes?(settings: Settings): readonly DeclaredNode[];
   onboarding?(): Promise<Onboarding<Settings>>;
   /**
    * Sets up access to a user's service (as opposed to a test lab), for monitoring and repair. Does not throw if the
@@ -63,6 +65,14 @@ export interface SubjectType<
   open(settings: Settings, deps: OpenDeps): Promise<OpenSubject<unknown, Definition>>;
   /** Returns the rules that classify commands for the service, as far as they are known without contacting it. */
   rules(settings: Settings, memory: SubjectStateStore): Promise<SubjectRules>;
+}
+
+interface DeclaredNode {
+  readonly name: string;
+  readonly host: string;
+  readonly unit?: string;
+  readonly container?: string;
+  readonly port?: number;
 }
 
 /** The rules for classifying commands. `endpoints` maps each `host:port` to the name of the API that it serves. */

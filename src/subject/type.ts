@@ -49,6 +49,8 @@ export interface OpenDeps {
   readonly logSeen?: LogSeen;
   /** While this is true, the service's passing checks do not show that it is healthy. It never throws. */
   readonly isAlertOpen?: () => Promise<boolean>;
+  /** Lists the nodes of other services at a host's address whose failure has a ticket. It never throws. */
+  readonly listReportedNodes?: (hostname: string) => Promise<readonly ReportedNode[]>;
   readonly warn: (why: string) => void;
   readonly now: () => number;
   /**
@@ -236,4 +238,11 @@ export interface RecoveryWatch<Node extends WatchedNode = WatchedNode> {
   keep(node: Node, fault: TicketFault, mayRead: boolean): Promise<void>;
   listKept(fault: TicketFault): Promise<readonly Target[]>;
   observe(node: Node, request: RecoveryRequest): Promise<RecoveredNode>;
+}
+
+export interface ReportedNode {
+  readonly service: string;
+  /** Its unit or container. */
+  readonly runsIn?: string;
+  readonly port?: number;
 }

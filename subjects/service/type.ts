@@ -15,6 +15,7 @@ export const SERVICE_TYPE: SubjectType<ServiceSettings> = {
   validate: validateService,
   listUnits: (settings, name) =>
     listNodeSettings(settings).flatMap(({ host, unit, container }) => (host === name && (unit ?? container)) || []),
+  listDeclaredNodes: listNodeSettings,
   onboarding: async () => (await import('./onboarding.js')).SERVICE_ONBOARDING,
   describe: async () => (await import('./subject.js')).createServiceSubject({ name: 'service', minUp: 0, nodes: [] }),
   checkSupport: async (settings?: ServiceSettings) =>

@@ -3,10 +3,12 @@ import * as z from 'zod';
 import { parseJsonOrUndefined } from '../../../src/domain/text/json.js';
 import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.js';
+import type { OpenDeps } from '../../../src/subject/type.js';
+import { groupBy } from '../../../src/util/group-by.js';
 import { buildFailureResult } from './api-client.js';
 import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
 
-export interface TidbServersOptions {
+export interface TidbServersOptions extends Pick<OpenDeps, 'listReportedNodes'> {
   /** Status addresses from medic.yaml. If there are any, Medic does not discover servers through PD. */
   readonly configured: readonly string[] | undefined;
   readonly http: SubjectObserver<unknown>['http'];
@@ -32,7 +34,7 @@ const InfoSchema = z.object({ status_port: z.number().int().min(1).max(65_535) }
 
 /**
  * Creates the handler for `GET /servers` on the `tidb` API. It probes the status port of each TiDB server, and lists
- * the servers as `up`, `down` or `neverReached`.
+ * the servers as `up`, `down` or `neverReached`. One that has a ticket as a node of another service is `downWithTicket`.
  *
  * A discovered server counts as down only if it has responded before. One that has never responded may be a stale
  * entry, which PD keeps if the server was removed without TiUP, or a firewall may block Medic from reaching it.
@@ -54,18 +56,39 @@ export function createTidbServers(options: TidbServersOptions): (signal?: AbortS
     reached = new Set(probes.flatMap(({ address, why }) => (why === null || reached.has(address) ? address : [])));
     if (reached.size === 0 && probes.length > 0)
       return buildFailureResult('none of the TiDB servers listed in PD has responded to Medic');
-    const listFailed = (wasReached: boolean) =>
-      probes.flatMap(({ address, why }) =>
-        why !== null && reached.has(address) === wasReached ? `${address}: ${why}` : [],
-      );
+    const failed = probes.filter(({ why }) => why !== null);
+    const down = failed.map(({ address }) => address).filter((address) => reached.has(address));
+    const reported = await listReported(down, options);
+    const listFailed = (fits: (address: string) => boolean) =>
+      failed.flatMap(({ address, why }) => (fits(address) ? `${address}: ${why}` : []));
     const up = probes.flatMap(({ address, why }) => (why === null ? address : []));
     isAnyDown = up.length < reached.size;
     return {
       status: 200,
       node: null,
-      body: JSON.stringify({ up, down: listFailed(true), neverReached: listFailed(false) }),
+      body: JSON.stringify({
+        up,
+        down: listFailed((address) => reached.has(address) && !reported.includes(address)),
+        neverReached: listFailed((address) => !reached.has(address)),
+        ...(reported.length > 0 && { downWithTicket: listFailed((address) => reported.includes(address)) }),
+      }),
     };
   };
+}
+
+/** Matches `tidb-4000`, `tidb-server` and `prod-tidb`, but not `tidb-dashboard-12333`. */
+const TIDB_NAME = /(^|[-_])tidb(-server)?([-_@]?\d+)?$/;
+
+/** A status address does not say which of a host's TiDB nodes it is, so there must be a ticket for each that is down. */
+async function listReported(down: readonly string[], { listReportedNodes }: TidbServersOptions): Promise<string[]> {
+  const found = [...groupBy(down, (address) => parseAddress(address).host)].map(async ([host, addresses]) => {
+    const ports = addresses.map((address) => Number(parseAddress(address).port));
+    const nodes = ((await listReportedNodes?.(host)) ?? []).filter(
+      ({ service, runsIn = service, port = 0 }) => TIDB_NAME.test(runsIn) || ports.includes(port),
+    );
+    return nodes.length >= addresses.length ? addresses : [];
+  });
+  return (await Promise.all(found)).flat();
 }
 
 /** Checks a TiDB server's status port. In the result, `why` describes the failure, or is `null` on success. */

@@ -67,6 +67,7 @@ export async function openCluster(
   const guarded = withSafeguards(observer, access);
   const listTidbServers = createTidbServers({
     configured: settings.tidb,
+    listReportedNodes: deps.listReportedNodes,
     http: guarded.http,
     access: access.current,
     requestMs,
