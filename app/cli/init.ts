@@ -22,6 +22,7 @@ import {
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand, type InstanceLocation } from './format-command.js';
 import { draftApprover } from './init-approver.js';
+import { draftDeployment } from './init-deployment.js';
 import { readTemplate, refuseExisting, writeDraft } from './init-files.js';
 import { getAutonomy, type HostOptions } from './init-host/targets.js';
 import { askForSource } from './init-questions.js';
@@ -102,7 +103,9 @@ async function initFromSource(options: Options, screen: Screen): Promise<number>
   if (options.prometheus !== undefined) return initFromPrometheus(options.prometheus, options, screen);
   const draft = await draftServices(options, screen);
   const notes = await writeServices(draft, options, screen);
-  const config = options.append ? await loadMedicConfig(resolve(options.out)) : null;
+  // A deployment with its own monitoring is drafted without contacting anything.
+  const config =
+    options.append && !draft.subjects[0]?.sketch.tools ? await loadMedicConfig(resolve(options.out)) : null;
   const rules = config?.pollsAlerts ? await (await import('./init-prometheus.js')).describeRules(config) : [];
   for (const line of [...rules, ...notes]) screen.err(line);
   printNextSteps(options.out, screen, draft.needsAccess);
@@ -157,7 +160,7 @@ async function writeServices(draft: ConfigDraft, options: Options, screen: Scree
     const hosts = sketch.hosts.length > 0 ? `, ${formatCountWithNoun(sketch.hosts.length, 'host')}` : '';
     screen.err(`${name}: ${sketch.summary}${hosts}, autonomy ${autonomy}`);
   }
-  return approver?.notes ?? [];
+  return [...(draft.notes ?? []), ...(approver?.notes ?? [])];
 }
 
 async function draftServices(options: Options, screen: Screen): Promise<ConfigDraft> {
@@ -166,7 +169,8 @@ async function draftServices(options: Options, screen: Screen): Promise<ConfigDr
   if ((compose ?? kube) !== undefined) return { subjects: await draftFromPlatform(options, screen) };
   const entered = requireDiscoveryTarget('init', options);
   const [type, sketch] = [entered.type.name, await buildConfigDraft(entered)];
-  return { subjects: [{ name: subject ?? toShortName(sketch.name ?? type, 'c'), type, sketch }] };
+  const existing = existsSync(options.out) ? await loadMedicConfig(resolve(options.out)) : null;
+  return draftDeployment({ name: subject ?? toShortName(sketch.name ?? type, 'c'), type, sketch }, existing);
 }
 
 /** Throws if more than one option says where the service is, such as `--kube` together with `--compose`. */

@@ -18,6 +18,8 @@ export interface ConfigDraft {
   readonly subjects: readonly DraftedSubject[];
   /** Whether a host has an access level that still has to be granted. */
   readonly needsAccess?: boolean;
+  /** For the user, not for the file. */
+  readonly notes?: readonly string[];
 }
 
 /** The generated medic.yaml changes no service without approval. Other settings are commented out. */

@@ -92,6 +92,18 @@ export interface SubjectDraft {
   readonly hosts: readonly HostDraft[];
   /** Summary of the findings to show the user, such as `3 PD endpoints`. */
   readonly summary: string;
+  /** The plain services that are deployed with this one. */
+  readonly companions?: readonly CompanionDraft[];
+  /** The monitoring that is deployed with it. */
+  readonly tools?: Readonly<Partial<Record<'prometheus' | 'alertmanager', { readonly url: string }>>>;
+  /** What the user should know, such as what was left out. */
+  readonly notes?: readonly string[];
+}
+
+export interface CompanionDraft extends Pick<SubjectDraft, 'from' | 'lines' | 'hosts' | 'summary'> {
+  readonly name: string;
+  /** The companion that it depends on. By default, it depends on the main service. */
+  readonly behind?: string;
 }
 
 /** A host entry for medic.yaml. By default, it is named after its address and has no transport. */

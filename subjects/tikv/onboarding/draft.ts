@@ -1,25 +1,53 @@
+import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
+import { formatSettings } from '../../../src/config/render-config.js';
 import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { parseAddress } from '../../../src/subject/address.js';
-import type { HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js';
+import type { CompanionDraft, HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js';
 import type { TikvInventory } from '../inventory.js';
 import type { DiscoveredCluster } from '../observe/discover.js';
 import type { PdSettings } from '../settings.js';
-import { TIFLASH_PORT, type TiupCluster } from './tiup.js';
+import { TIFLASH_PORT, type TiupCluster, type TiupService } from './tiup.js';
 
 /** Paths of PEM files. `null` marks a required file that the operator has to fill in. */
 export type PemFiles = Readonly<Partial<Record<'ca' | 'cert' | 'key', string | null>>>;
 
 /** Drafts a configuration from a TiUP cluster. The `pem` files from the command line take precedence over TiUP's. */
 export const draftFromTiup = (
-  { endpoints, tls, hosts }: TiupCluster,
+  { endpoints, tls, hosts, services, tools, leftOut }: TiupCluster,
   { from, pem }: { readonly from: string; readonly pem: PemFiles },
 ): SubjectDraft => ({
   from,
   lines: formatPdSettings(endpoints, tls && { ...tls, ...pem }),
   hosts,
   summary: formatCountWithNoun(endpoints.length, 'PD endpoint'),
+  companions: services.map((service) => ({
+    ...draftService(service),
+    from,
+    behind: services.find(({ name }) => name === service.behind)?.name,
+  })),
+  tools,
+  notes: leftOut.length > 0 ? [`left out: ${leftOut.join(', ')}`] : [],
 });
+
+/** Lists the nodes only if they differ. */
+function draftService({ name, nodes }: TiupService): Omit<CompanionDraft, 'from'> {
+  const hosts = [...new Set(nodes.map(({ host }) => host))];
+  const settings = nodes.map(({ host: _, ...own }) => own);
+  const common = settings.every((one) => isDeepStrictEqual(one, settings[0])) ? settings[0] : undefined;
+  const listed = nodes.map(({ host, ...own }) => ({
+    ...(hosts.length < nodes.length && { name: `${host.name}-${own.port}` }),
+    host: host.name,
+    ...own,
+  }));
+  const units = [...new Set(nodes.map(({ unit }) => unit))];
+  return {
+    name,
+    hosts,
+    lines: formatSettings(common ?? { nodes: listed }),
+    summary: `${units.length > 1 ? 'units' : 'unit'} ${units.join(', ')}`,
+  };
+}
 
 /** `given` holds the PD settings from the command line, which are known to work. */
 export function draftFromPd(

@@ -49,6 +49,8 @@ describe('medic init', () => {
         out: [path],
         err: [
           'prod: 2 PD endpoints, 4 hosts, autonomy observe',
+          'prod-tidb: unit tidb-4000, 1 host, autonomy observe',
+          'tools.prometheus: http://10.0.1.8:9090',
           `next: ./medic doctor --config ${path} · ./medic up --config ${path}`,
         ],
       });
@@ -70,6 +72,62 @@ describe('medic init', () => {
             { name: 'h-10-0-1-6', address: '10.0.1.6', services: ['tiflash-9000'] },
           ],
         },
+        {
+          name: 'prod-tidb',
+          type: 'service',
+          autonomy: 'observe',
+          unit: 'tidb-4000',
+          port: 4000,
+          dependsOn: ['prod'],
+          dataDirs: [],
+          configFiles: ['/data/tidb-deploy/tidb-4000/conf/tidb.toml'],
+          hosts: [{ address: '10.0.1.7' }],
+        },
+      ]);
+    }));
+
+  it("drafts every component with TiUP's folders, and keeps the tools of two clusters apart", () =>
+    withHome(async (folder) => {
+      const [file, out] = [join(folder, 'topology.yaml'), join(folder, 'medic.yaml')];
+      const host = '127.0.0.2';
+      const topology = {
+        global: { user: 'db', data_dir: '/data' },
+        pd_servers: [{ host, ssh_port: 2022 }],
+        tikv_servers: [{ host }],
+        tiflash_servers: null,
+        tidb_servers: [{ host }, { host, port: 4001, deploy_dir: '/opt/b', log_dir: 'out' }],
+        cdc_servers: [{ host }, { host: '127.0.0.3', offline: true }],
+        tiproxy_servers: [{ host }],
+        monitoring_servers: [{ host, port: 1, external_alertmanagers: [{ host: '::1' }] }],
+        grafana_servers: [{ host }],
+      };
+      writeFileSync(file, stringify(topology));
+      expect((await init('--tiup', file, '--out', out)).err).toContain('left out: grafana_servers');
+      const first = await loadMedicConfig(out);
+      expect(first).toMatchObject({
+        pollsAlerts: true,
+        tools: { prometheus: { url: 'http://127.0.0.2:1' }, alertmanager: { url: 'http://[::1]:9093' } },
+        hosts: [{ address: host, ssh: { port: 2022 } }],
+        subjects: [
+          { name: 'tikv' },
+          {
+            name: 'tidb',
+            dependsOn: ['tikv'],
+            nodes: [
+              { unit: 'tidb-4000', port: 4000, configFiles: ['/home/db/deploy/tidb-4000/conf/tidb.toml'] },
+              { unit: 'tidb-4001', port: 4001, logFiles: ['/opt/b/out/tidb.log', '/opt/b/out/tidb_stderr.log'] },
+            ],
+          },
+          { name: 'ticdc', unit: 'cdc-8300', port: 8300, dataDirs: ['/data/cdc-8300'], dependsOn: ['tikv'] },
+          { name: 'tiproxy', unit: 'tiproxy-6000', dependsOn: ['tidb'] },
+        ],
+      });
+      writeFileSync(file, stringify(topology).replaceAll(host, '127.0.0.4'));
+      await init('--tiup', file, '--out', out, '--append', '--service', 'west');
+      const tools = { prometheus: { url: 'http://127.0.0.4:1' } };
+      expect((await loadMedicConfig(out)).subjects).toMatchObject([
+        ...first.subjects,
+        ...['west', 'west-tidb', 'west-ticdc', 'west-tiproxy'].map((name) => ({ name, tools })),
       ]);
     }));
 
@@ -212,6 +270,8 @@ describe('medic init', () => {
             global: { enable_tls: isTls },
             pd_servers: pds.map((host) => ({ host })),
             tikv_servers: [...stores, 'kv'].map((host) => ({ host })),
+            tidb_servers: [...pds, ...pds].map((host, at) => ({ host, port: 14_000 + at })),
+            monitoring_servers: stores.map((host) => ({ host })),
           });
           const medic = await withFile('topology.yaml', topology, async (file) => {
             expect((await init('--tiup', file, '--out', `${file}.out`)).code).toBe(0);
