@@ -1,3 +1,6 @@
+import { truncateText } from '../domain/text/plain-text.js';
+import { groupBy } from '../util/group-by.js';
+
 /** One of Medic's shared SSH connections, as its host sees it. Repairs never use one. */
 export interface OwnLogin {
   readonly user: string;
@@ -19,7 +22,7 @@ export function parseOwnLogin(output: string): OwnLogin | null {
   return user ? { user, address, port, pids: pids.match(/\d+/g) ?? [], session } : null;
 }
 
-const LISTS_TRACES = /\b(journalctl|ps|ss|netstat)\b|\/log\/(auth\.log|secure|syslog|messages)/;
+const LISTS_TRACES = /\b(journalctl|ps|pgrep|ss|netstat)\b|\/log\/(auth\.log|secure|syslog|messages)/;
 const MAX_LINE_CHARS = 500;
 /** Anchored to the first colon that ends a word, so that a message cannot pose as another program's entry. */
 const LOG_ENTRY = /^(?:\S*[^\s:] +)+([\w-]+)(?:\[(\d+)\])?: +(.*)$/;
@@ -38,7 +41,7 @@ const READ_PROCESS = new RegExp(
 );
 /** The `sudo` and the shell that `READ_AS_ROOT` starts, and the snapshot script, whose command line is very long. */
 const SCRIPT_PROCESS =
-  /\d (?:(?:sudo -n )?bash -s medic-read$|(?:timeout -k 1 \d+ )?bash --noprofile --norc -c (?:script=')?runner=)/;
+  /(?:^|[^:\s] +)(?:(?:sudo -n )?bash -s medic-read$|(?:timeout -k 1 \d+ )?bash --noprofile --norc -c (?:script=')?runner=)/;
 /** A shell that only waits for a command. It has no terminal, and has used no CPU time. */
 const WAITING_SHELL = / \? .* (00:0)?0:00 bash --noprofile --norc( \/dev\/fd\/\d+)?$/;
 
@@ -47,7 +50,36 @@ const WAITING_SHELL = / \? .* (00:0)?0:00 bash --noprofile --norc( \/dev\/fd\/\d
  * were. Whatever could be a person's, a repair's or an error stays.
  */
 export function omitOwnTraces(command: string, output: string, logins: readonly OwnLogin[]): string {
-  if (logins.length === 0 || !LISTS_TRACES.test(command)) return output;
+  if (!LISTS_TRACES.test(command)) return output;
+  const rest = logins.length === 0 ? output : omitReads(output, logins);
+  return LISTS_PROCESSES.test(command) ? foldShells(rest) : rest;
+}
+
+const LISTS_PROCESSES = /\b(ps|pgrep)\b/;
+/** A shell as Medic starts one: without arguments, or with a script, which begins with an assignment or a function. */
+const SHELL_ROW =
+  /^(.{0,200}?)((?:timeout -k 1 \d+ )?bash --noprofile --norc(?: \/dev\/fd\/\d+| -c \w+(?:=|\(\)).*)?)$/;
+const CPU_TIME = / (\d[\d:-]*:\d\d) [ |\\_]*$/;
+const MAX_SHELL_CHARS = 100;
+
+/**
+ * Shortens the rows of Medic's other shells, whichever columns were asked for, and lists each command once. They may
+ * be a repair's, so none goes unmentioned, and one that has used CPU time keeps its row.
+ */
+function foldShells(output: string): string {
+  const rows = output.split('\n').map((line, at) => {
+    const [, columns = '', command] = SHELL_ROW.exec(line) ?? [];
+    if (!command) return { key: `${at}`, line };
+    const short = truncateText(command, MAX_SHELL_CHARS);
+    const isBusy = /[1-9]/.test(CPU_TIME.exec(columns)?.[1] ?? '');
+    return { key: isBusy ? `${at}` : short, line: columns + short };
+  });
+  return [...groupBy(rows, ({ key }) => key).values()]
+    .map(([first, ...rest]) => `${first?.line}${rest.length > 0 ? ` [and ${rest.length} more like it]` : ''}`)
+    .join('\n');
+}
+
+function omitReads(output: string, logins: readonly OwnLogin[]): string {
   const lines = output.split('\n');
   const entries = lines.map((line) => (line.length > MAX_LINE_CHARS ? null : LOG_ENTRY.exec(line)));
   const isSudoRead = (message = '') => SUDO_READ.exec(message)?.[1] === logins[0]?.user;

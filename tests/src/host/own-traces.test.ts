@@ -64,3 +64,16 @@ it.each([
   const lines = omitOwnTraces(command, [...own, ...others].join('\n'), LOGINS).split('\n');
   expect(lines).toEqual([...others, expect.stringContaining(`: ${own.length}]`), '']);
 });
+
+it.each(['', '77 medic    ', 'medic 77 0.0 ? S 20:07 0:00  \\_ '])(
+  "folds Medic's shells after the columns `%s`",
+  (columns) => {
+    const shells = ['', ` -c visit_nodes() { ${'postfix '.repeat(900)}`, ` -c runner=${'x'.repeat(900)}`];
+    const rows = shells.flatMap((rest) => Array(5).fill(`${columns}bash --noprofile --norc${rest}`));
+    const others = ['medic 9 99 ? R 20:07 3:10 bash --noprofile --norc', 'nginx: worker', 'nginx: worker'];
+    const output = omitOwnTraces('ps axf', [...rows, ...others].join('\n'), LOGINS);
+    expect(output.match(/and 4 more/g)).toHaveLength(2);
+    expect(output).toContain(others.join('\n'));
+    expect(output.length).toBeLessThan(500);
+  },
+);
