@@ -89,6 +89,7 @@ const SECOND_BASELINE = [
 /** The patches that `ticket-baseline-3` adds. This list may grow until a release records that baseline. */
 const THIRD_BASELINE = [
   'alerts-are-awaited-quietly',
+  'alerts-are-read-before-closing',
   'failures-lead-with-the-symptom',
   'gate-retries-slow-down',
   'only-changed-attributes',

@@ -1,10 +1,11 @@
-import { condition } from '@temporalio/workflow';
+import { condition, isCancellation } from '@temporalio/workflow';
 import { isBetweenEpisodes } from '../../src/domain/episodes/gaps.js';
 import { msBetween } from '../../src/domain/ids.js';
-import { describeUnclearedAlerts, listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
+import { describeUnclearedAlerts, listCheckedAlerts, listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeRemoval, listRemovedNodes, REMOVAL_ADVICE } from '../../src/domain/ticket/gone-nodes.js';
 import { hasRecoveredAfterRepair, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
+import { queryActivities } from '../activity-options.js';
 import { getOldStabilityMs } from '../old/stability.js';
 import { followsOldRules, hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
@@ -35,6 +36,31 @@ async function waitForStability(run: TicketRun, isDisturbed: () => boolean): Pro
   return !(await condition(isDisturbed, getStabilityMs(run), { summary: 'waiting to confirm recovery' }));
 }
 
+/** Normally covers Alertmanager's default `group_interval` of 5 minutes. A silenced alert would never arrive. */
+const MAX_STABILITY_WINDOWS = 6;
+
+/** An alert that has returned reaches its ticket late, so each stability window ends with a read of the expressions. */
+async function waitForQuiet(run: TicketRun, isDisturbed: () => boolean): Promise<'quiet' | 'matching' | 'disturbed'> {
+  for (let round = 0; round < MAX_STABILITY_WINDOWS; round++) {
+    if (!(await waitForStability(run, isDisturbed))) return 'disturbed';
+    const { id: ticket, subject, openedAt } = run.ticket;
+    const alerts = listCheckedAlerts(run.ticket);
+    if (alerts.length === 0 || !hasPatch('alerts-are-read-before-closing')) return 'quiet';
+    const sample = await queryActivities.sample
+      .executeWithOptions({ summary: 'read the alerts before closing' }, [
+        { ticket, cause: { class: 'other', target: subject }, since: openedAt, withoutRepair: true, alerts },
+      ])
+      .catch((error: unknown) => {
+        if (isCancellation(error)) throw error;
+        // The sender's word that the alerts have ended stands, as it does without a Prometheus.
+        return null;
+      });
+    if (isDisturbed()) return 'disturbed';
+    if (!sample?.alerts?.some(({ state }) => state === 'firing')) return 'quiet';
+  }
+  return 'matching';
+}
+
 /**
  * Closes a ticket whose symptoms cleared before any repair, if they stay clear for `stabilityMs`. If they cleared because
  * their node was removed for good, it escalates instead.
@@ -48,10 +74,12 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
   }
   // Its lead and its effects are waiting to hear of the recovery.
   if (!followsOldRules() && isPlaceOutdated(run)) await updatePlace(run);
-  if (!(await waitForStability(run, () => !canAutoClose(run) || hasMessage(run, inbox)))) return false;
+  const quiet = await waitForQuiet(run, () => !canAutoClose(run) || hasMessage(run, inbox));
+  if (quiet === 'disturbed') return false;
   if (isPlaceOutdated(run)) await updatePlace(run);
   if (run.ticket.incident && !canAutoClose(run)) return false;
-  const reason = `no symptoms for ${Math.round(getStabilityMs(run) / 1000)} s, ${explainRecovery(run)}`;
+  const caveat = quiet === 'matching' ? "; an alert's expression matches, but the alert has not been sent again" : '';
+  const reason = `no symptoms for ${Math.round(getStabilityMs(run) / 1000)} s, ${explainRecovery(run)}${caveat}`;
   const expired = listUnclearedAlerts(run.ticket);
   run.transition('selfCleared', expired.length > 0 ? `${reason}; ${describeUnclearedAlerts(expired)}` : reason);
   return true;

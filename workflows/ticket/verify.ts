@@ -1,5 +1,4 @@
 import { listTouchedServices } from '../../src/domain/approval/services.js';
-import { listAlertQuestions } from '../../src/domain/diagnosis/alert-reading.js';
 import { type Cause, formatCause, formatTarget } from '../../src/domain/diagnosis/cause.js';
 import { confirmCause, restoreHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { showsEffectAtOnce } from '../../src/domain/diagnosis/probe.js';
@@ -10,6 +9,7 @@ import type { ReturnedChange } from '../../src/domain/lasting/origin.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { fingerprint } from '../../src/domain/monitor/violation.js';
 import { judgeByLastSample } from '../../src/domain/old/failed-repair.js';
+import { listCheckedAlerts } from '../../src/domain/ticket/alerts.js';
 import {
   isCheckSettled,
   isFailureSettled,
@@ -18,7 +18,6 @@ import {
   type RepairFacts,
 } from '../../src/domain/ticket/failed-repair.js';
 import { queueSymptoms } from '../../src/domain/ticket/reopening.js';
-import { listAllViolations } from '../../src/domain/ticket/ticket.js';
 import { getCheckScope, listSymptomKeys, listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import { listLastPlanSteps } from '../../src/domain/ticket/undo.js';
 import { listNewViolations, type VerificationSample } from '../../src/domain/ticket/verification.js';
@@ -139,9 +138,6 @@ function handleReturn(run: TicketRun): void {
 type SampleResult = Awaited<ReturnType<QueryActivities['sample']>>;
 type SampleInput = Parameters<QueryActivities['sample']>[0];
 
-/** Each costs several queries in every sample. Further alerts must be resolved by their sender. */
-const MAX_CHECKED_ALERTS = 5;
-
 export function takeSample(
   run: TicketRun,
   summary: string,
@@ -158,7 +154,7 @@ export function takeSample(
     ({ call }) => call?.kind === 'http' && call.path === path && call.service === cause.service,
   );
   const touched = listTouchedServices(run.ticket.applied, run.place.subject ?? run.ticket.subject);
-  const alerts = listAlertQuestions(listAllViolations(run.ticket)).slice(0, MAX_CHECKED_ALERTS);
+  const alerts = listCheckedAlerts(run.ticket);
   return queryActivities.sample.executeWithOptions({ summary }, [
     {
       ticket: id,

@@ -1,6 +1,7 @@
+import { type AlertQuestion, listAlertQuestions } from '../diagnosis/alert-reading.js';
 import type { TicketClosure } from '../dispatch/dispatcher.js';
 import { isAlert, type Violation } from '../monitor/violation.js';
-import type { Ticket } from './ticket.js';
+import { listAllViolations, type Ticket } from './ticket.js';
 
 /** Only its source or its own expression can clear an alert. One that merely expired is listed too, as it may still be firing. */
 export function listUnclearedAlerts({ violations, cleared }: Pick<Ticket, 'violations' | 'cleared'>): Violation[] {
@@ -32,3 +33,10 @@ export const REPAIRED_NOT_VERIFIED = 'repaired, not verified';
 /** Checks whether the last repair passed Medic's own checks, and only an alert still stands in the way of closing. */
 export const isAwaitingAlerts = (ticket: Ticket): boolean =>
   ticket.proof?.blockedBy === 'alert' && listUnclearedAlerts(ticket).length > 0;
+
+/** Each costs several queries in every sample. Further alerts must be resolved by their sender. */
+const MAX_CHECKED_ALERTS = 5;
+
+/** Lists the alerts whose expressions are run to confirm a recovery. */
+export const listCheckedAlerts = (ticket: Ticket): readonly AlertQuestion[] =>
+  listAlertQuestions(listAllViolations(ticket)).slice(0, MAX_CHECKED_ALERTS);

@@ -17,6 +17,7 @@ import { withVirtualTicket } from '../virtual-ticket.js';
 
 const ALERT = violation('alert:CheckoutFails');
 const MINUTE_MS = 60_000;
+const STABILITY_MS = ticketInput().times.stabilityMs;
 const PROOF = { samples: 3, windowMs: 15_000, sampleMs: 5_000, deadlineMs: 3 * MINUTE_MS };
 
 type Scenario = Parameters<Parameters<typeof withVirtualTicket>[1]>[0] & {
@@ -201,4 +202,46 @@ describe('a repair on a ticket whose alert has an expression', () => {
       expect(ticket.calls.acts).toBe(1);
     });
   });
+});
+
+describe('an escalated ticket whose alert has been resolved', () => {
+  const alert = { ...ALERT, alert: { labels: { alertname: 'CheckoutFails' } } };
+  const afterResolving = (state: 'firing' | 'over' | 'unknown', work: (ticket: Scenario) => Promise<void>) =>
+    runTicket(
+      {
+        violations: [alert],
+        override: () => ({
+          think: async () => buildReasonerResult({ kind: 'escalate', why: 'no idea' }, false),
+          sample: async ({ alerts = [] }) => ({
+            ...goodSample(),
+            alerts: alerts.map(({ fingerprint }) => ({ fingerprint, state })),
+          }),
+        }),
+      },
+      async (ticket) => {
+        await ticket.advance(MINUTE_MS);
+        await ticket.report({ cleared: [alert] });
+        await ticket.advance(2 * STABILITY_MS);
+        await work(ticket);
+      },
+    );
+
+  it.each(['over', 'unknown'] as const)('closes if the state of its expression is `%s`', (state) =>
+    afterResolving(state, async (ticket) => expect((await ticket.status()).phase).toBe('self-cleared')),
+  );
+
+  it('stays open while the expression matches again, and takes the alert when it arrives', () =>
+    afterResolving('firing', async (ticket) => {
+      await ticket.report({ added: [alert] });
+      await ticket.advance(10 * STABILITY_MS);
+      expect(await ticket.moves()).not.toContain('selfCleared');
+    }));
+
+  it('closes in the end if the alert is never sent, and says that the expression matches', () =>
+    afterResolving('firing', async (ticket) => {
+      await ticket.advance(10 * STABILITY_MS);
+      expect(await ticket.timeline()).toContainEqual(
+        expect.objectContaining({ to: 'self-cleared', because: expect.stringContaining('expression matches') }),
+      );
+    }));
 });
