@@ -100,6 +100,7 @@ export const StructuredSummary = named(
           'A plan that the policy refused, with the commands for a person. The first line of `advice` names it.',
         ),
       history: Lines,
+      episode: z.number().optional().describe('How often the symptom has occurred, if it has come back.'),
       repair: z
         .object({
           number: z.number(),

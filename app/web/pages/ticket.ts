@@ -52,7 +52,7 @@ export function renderTicketPage({ detail, staleSince, nodes }: TicketView, view
   return renderPage(
     { title: `${ticket} ${status}`, viewer, section: 'Tickets', isLive: true },
     html`${staleSince !== null && renderStaleNotice(viewer.now - staleSince)}
-<header id="heading" class="mb-3">${renderHeading({ ...detail, status: toHeadingStatus(status, summary.outcome?.observed) }, viewer, describeWait(detail, viewer))}${renderTicketImpact(detail, viewer)}${detail.card?.isIrreversible && html`<p class="bad fw-semibold mb-0">The plan below cannot be rolled back.</p>`}</header>
+<header id="heading" class="mb-3">${renderHeading({ ...detail, status: toHeadingStatus(status, summary.outcome?.observed) }, viewer, describeWait(detail, viewer), summary.episode)}${renderTicketImpact(detail, viewer)}${detail.card?.isIrreversible && html`<p class="bad fw-semibold mb-0">The plan below cannot be rolled back.</p>`}</header>
 ${summary.stages.length > 0 && html`<ol class="stages">${summary.stages.map(({ text, state }) => html`<li class="${state}" ${state === 'current' && html`aria-current="step"`}>${text}</li>`)}</ol>`}
 <div id="columns" class="columns" ${isWaiting && 'data-waiting'}>
 <div class="stack">
@@ -77,9 +77,9 @@ export const renderListedTicketPage = (listed: TicketSummary, viewer: Viewer): H
 ${listed.summary !== listed.headline && html`<p>${renderSentence(listed.summary)}</p>`}`,
   );
 
-function renderHeading(listed: TicketSummary, { now }: Viewer, wait: string | null): Html {
+function renderHeading(listed: TicketSummary, { now }: Viewer, wait: string | null, episode?: number): Html {
   const { ticket, status, severity, headline, openedAt } = listed;
-  return html`<p class="mb-1"><span class="fw-semibold me-1">${ticket}</span> ${renderBadge(status)} ${severity && renderBadge(severity)}
+  return html`<p class="mb-1"><span class="fw-semibold me-1">${ticket}</span> ${renderBadge(status)} ${severity && renderBadge(severity)}${episode && html` <b>episode ${episode}</b>`}
 <span class="dim">${formatTimeSince(openedAt, now)} ago${wait && ` · ${wait}`}</span></p>
 <h1>${renderHeadline(headline)}</h1>`;
 }

@@ -49,6 +49,8 @@ export interface TicketSummary extends Diagnosis, Progress {
   readonly refusedPlan: RefusedPlan | null;
   /** A reopening, related tickets of other services, past incidents and runbooks, and settings that differ from their defaults. */
   readonly history: readonly string[];
+  /** How often the symptom has occurred, if it has come back. */
+  readonly episode?: number;
   /** The plan that is being evaluated, awaiting approval or running. */
   readonly repair: Repair | null;
   /** Who owns the files that the ticket repairs, and the lasting fix at their source. */
@@ -98,6 +100,7 @@ export function summariseTicket(ticket: Ticket, { now, impact }: SummaryContext 
           )
         : []),
     ],
+    ...(ticket.episodes && ticket.episodes.count > 1 && { episode: ticket.episodes.count }),
     repair: ticket.pending && summariseRepair(ticket.pending, isPlanByModel(ticket)),
     origins: listOrigins(ticket),
     notes: listNotes(ticket),
