@@ -36,11 +36,11 @@ export const explainScore = ({
   diagnosis,
   recovery,
 }: Tally): Record<string, string> => ({
-  Tickets: `Closed tickets, one for each incident. Effects, duplicates and unrated runs of \`medic investigate\` (${notCounted}) add only to the cost.`,
-  Outcomes: `${endings.repaired} repaired by Medic and verified, ${endings.afterChange} recovered after another change, ${endings.unchanged} recovered with no change seen, ${formatCountWithNoun(endings.falseAlarm, 'false alarm')}, ${endings.unknown} unknown.`,
+  Tickets: `Closed tickets. An incident counts more than once if Medic did not link its tickets. Known effects, duplicates and unrated runs of \`medic investigate\` (${notCounted}) add only to the cost.`,
+  Outcomes: `${endings.repaired} repaired by Medic and verified, ${endings.afterChange} recovered after another change, ${endings.unchanged} recovered with no change seen, ${formatCountWithNoun(endings.falseAlarm, 'known false alarm')}, ${endings.unknown} unknown.`,
   'Same fix': `Plans that did not run, compared with what people did: ${agreement.same} the same, ${agreement.partly} partly, ${agreement.different} different. This never counts as a verified repair.`,
   'False alarms':
-    'Closed as expected behaviour or as a monitoring fault on unchanged nodes, unless a node was stopped, or a fix or a rating says otherwise.',
+    'Closed as expected behaviour or as a monitoring fault on unchanged nodes, unless a node was stopped, or a fix or a rating says otherwise. A false alarm that a person had to close is not known as one.',
   Diagnosis: `Median time from opening to the final cause, unless rated wrong (${formatCountWithNoun(diagnosis.tickets, 'ticket')}).`,
   Recovery: `Median time from the first failure to passing checks, whoever repaired it (${formatCountWithNoun(recovery.tickets, 'ticket')}).`,
 });

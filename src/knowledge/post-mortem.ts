@@ -6,6 +6,7 @@ import type { Hypothesis } from '../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatSetting } from '../domain/diagnosis/memory.js';
 import { describeCall } from '../domain/diagnosis/query.js';
 import { msBetween } from '../domain/ids.js';
+import { findWorst, toSymptomId } from '../domain/monitor/violation.js';
 import { formatEvidenceLine, renderTimelineEvent } from '../domain/render/narrative.js';
 import { summariseChanges } from '../domain/summary/changes.js';
 import { describeCure, findCure } from '../domain/summary/outcome.js';
@@ -14,7 +15,6 @@ import { summariseRunbooks } from '../domain/summary/runbooks.js';
 import { formatAge } from '../domain/text/age.js';
 import { escapeMarkdown, formatInlineCode } from '../domain/text/markdown.js';
 import { describeManualFix } from '../domain/ticket/manual-fix.js';
-import { toHeadingStatus } from '../domain/ticket/status.js';
 import { getIncidentStart, getTicketTarget, listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
 import { listClientSummaries } from '../domain/ticket/timeline.js';
@@ -36,7 +36,7 @@ export function draftPostMortem(ticket: Ticket, error?: string): PostMortemDraft
   const cure = findCure(ticket);
   const recovery = cure ? null : summariseRecovery(ticket);
   const body = [
-    `# ${escapeMarkdown(ticket.symptom)}`,
+    `# ${escapeMarkdown(describeSubject(ticket, cause).title)}`,
     '',
     ...formatSection('Impact', describeImpact(ticket)),
     ...formatSection('Cause', cause ? [describeCause(cause)] : []),
@@ -95,13 +95,14 @@ function buildFrontMatter(
   const cure = findCure(ticket);
   const lead = cure ? null : summariseRecovery(ticket)?.lead;
   const contradicts = listContradictedIncidents(ticket, cause);
+  const { title, symptoms } = describeSubject(ticket, cause);
   return {
-    title: ticket.symptom,
+    title,
     ticket: ticket.id,
     subject: ticket.subject,
     date: ticket.openedAt,
     severity: ticket.severity,
-    symptoms: [...new Set(listAllViolations(ticket).map(({ invariant }) => invariant))],
+    symptoms,
     node: getTicketTarget(ticket),
     ...(error !== undefined && { error }),
     cause: named,
@@ -109,11 +110,28 @@ function buildFrontMatter(
     confirmed: cause?.status === 'confirmed' ? 'by the proof' : 'no',
     cure: cure ? [cure.repair] : listRepairs(ticket),
     ...(lead && { observedRecovery: lead }),
-    outcome: cure ? `repaired in ${cure.ticket}` : toHeadingStatus(ticket.phase, lead ? ticket.recovery : undefined),
+    outcome: cure ? `repaired in ${cure.ticket}` : describeEnding(ticket, Boolean(lead)),
     ...(contradicts.length > 0 ? { contradicts } : {}),
     // Medic uses this field to detect later edits.
     drafted: `${named ?? '-'} ${hashDraft(body)}`,
   };
+}
+
+/** A ticket can hold the symptoms of several faults. Its cause is remembered only under those that it explains. */
+function describeSubject(ticket: Ticket, cause: Hypothesis | null) {
+  const all = listAllViolations(ticket);
+  const named = all.filter((one) => cause?.explains?.includes(toSymptomId(one)));
+  const explained = named.length > 0 ? named : all;
+  return {
+    title: (explained.length < all.length && findWorst(explained)?.message) || ticket.symptom,
+    symptoms: [...new Set(explained.map(({ invariant }) => invariant))],
+  };
+}
+
+/** Medic does not see every fix, so it cannot say that a fault cleared by itself. */
+function describeEnding({ phase }: Ticket, hasSeenChange: boolean): string {
+  if (phase !== 'self-cleared') return phase;
+  return hasSeenChange ? 'recovered' : 'recovered; Medic did not see how';
 }
 
 /** Medic's own steps are left out if a person fixed the service or if it recovered by itself. */
@@ -175,9 +193,7 @@ function listOpenQuestions({ hypotheses, evidence }: Ticket, cause: Hypothesis |
   const open = hypotheses.filter((one) => one.status === 'open' || !isBackedByEvidence(one));
   const silent = evidence.filter(({ failure }) => failure !== undefined);
   return [
-    cause
-      ? `How this started: ${escapeMarkdown(cause.claim)}, but the evidence does not show why that happened.`
-      : 'The cause: no evidence identifies one.',
+    ...(cause ? [] : ['The cause: no evidence identifies one.']),
     ...open.map((one) => `Whether it was ${formatCause(one.cause)}: ${escapeMarkdown(one.because || 'not checked')}`),
     ...silent.map((one) => `What ${one.host} would have reported: ${escapeMarkdown(formatEvidenceLine(one))}`),
   ];
@@ -244,7 +260,7 @@ function listFollowUps(ticket: Ticket, cause: Hypothesis | null): string[] {
   const again = memory?.recurring.filter((one) => cause && formatCause(one.cause) === formatCause(cause.cause)) ?? [];
   return [
     ...again.map((one) => `Find a permanent fix: ${escapeMarkdown(describeRecurrence(one))}`),
-    cause ? `Find out what led to this cause: ${escapeMarkdown(cause.claim)}.` : 'Find the cause.',
+    cause ? `Decide how to prevent this: ${escapeMarkdown(cause.claim)}.` : 'Find the cause.',
     ...applied.flatMap(({ describe, inverse }) =>
       inverse.kind === 'restore'
         ? `Should this change stay: ${escapeMarkdown(describe)}? Roll back with ${formatInlineCode(describeCall(inverse.call))}`

@@ -124,7 +124,9 @@ function findMatches(
       textSimilarity: similarity.get(document) ?? 0,
       words: sharedWords.get(document) ?? [],
     };
-    return match.isAlertRunbook || match.isSameSymptom || match.textSimilarity >= MIN_SIMILARITY ? [match] : [];
+    // All of a service's tickets share the words of its checks and of Medic's drafts.
+    const isSimilar = match.textSimilarity >= MIN_SIMILARITY && (match.isSameNode || !document.facts.ticket);
+    return match.isAlertRunbook || match.isSameSymptom || isSimilar ? [match] : [];
   });
 }
 

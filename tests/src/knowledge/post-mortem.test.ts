@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
 import { evidenceId, hypothesisId, ticketId } from '../../../src/domain/ids.js';
+import { toSymptomId } from '../../../src/domain/monitor/violation.js';
 import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
 import { appendTimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { parseKnowledgeDocument } from '../../../src/knowledge/document.js';
@@ -76,9 +77,8 @@ describe('a post-mortem draft', () => {
     for (const line of [
       '- process-dead/tikv-2 (confirmed): the process of tikv-2 died; exited 137; Its log ends abruptly (e2)',
       '- process-frozen/tikv-2 (refuted): it is frozen; there is no process (e2)',
-      '- How this started: the process of tikv-2 died, but the evidence does not show why that happened.',
       '- Whether it was link-loss/tikv-2: nobody was asked',
-      '- [ ] Find out what led to this cause: the process of tikv-2 died.',
+      '- [ ] Decide how to prevent this: the process of tikv-2 died.',
     ])
       expect(text).toContain(`\n${line}\n`);
   });
@@ -172,4 +172,24 @@ describe('a manual edit to a draft', () => {
 it('drafts a post-mortem for a symptom that names a cause', () => {
   const message = 'etcd rejects writes because its database reached the quota';
   expect(draftPostMortem(buildResolvedTicket({ violations: [{ ...violation(), message }] })).text).toContain(message);
+});
+
+it('files a cause only under the symptoms that it explains, and doubts nothing that was not asked', () => {
+  const stale = { ...violation('alert:ReportStale'), message: 'the report is stale' };
+  const [cause] = buildResolvedTicket().hypotheses;
+  const { text } = draftPostMortem(
+    buildResolvedTicket({
+      violations: [violation(), stale],
+      hypotheses: [{ ...cause, explains: [toSymptomId(stale)] }],
+    }),
+  );
+  expect(text).toContain('title: the report is stale\n');
+  expect(text).toContain('symptoms:\n  - alert:ReportStale\nnode');
+  expect(text).toContain('## Open questions\n\n- Nothing.');
+});
+
+it('does not remember an unexplained recovery as self-cleared', () => {
+  expect(draftPostMortem(buildResolvedTicket({ phase: 'self-cleared' })).text).toContain(
+    'outcome: recovered; Medic did not see how',
+  );
 });

@@ -108,6 +108,12 @@ describe('knowledge recall for a ticket', () => {
     expect(likely).toBeUndefined();
   });
 
+  it('leaves out a ticket that has only words in common', async () => {
+    const title = 'tikv-1 does not answer on its status port (connection refused)';
+    const text = buildPostMortemText(1, { title, symptoms: '[disk-space]', node: 'tikv-1' });
+    expect((await recall({ 'a.md': text })).hits).toEqual([]);
+  });
+
   it('leaves out a document that shares only common words and the name of the node', async () => {
     expect((await recall({ 'a.md': '# TiKV backups\n\nIts status is not kept on tikv-2.\n' })).hits).toEqual([]);
   });
