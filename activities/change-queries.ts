@@ -6,6 +6,7 @@ import type { HttpCall } from '../src/domain/diagnosis/query.js';
 import { type NextDoor, parseComparisonBody } from '../src/domain/drift/comparison.js';
 import { evidenceId, getTicketSubject, type Instant, instant, msBetween } from '../src/domain/ids.js';
 import { formatCountWithNoun } from '../src/domain/render/format-values.js';
+import { toOneLine } from '../src/domain/text/plain-text.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { type HttpResult, noResponse } from '../src/subject/observer.js';
@@ -27,7 +28,9 @@ export function createChangeActivities(deps: ChangeLogDeps & { readonly evidence
       if (!forModel || changes.list.length === 0) return { changes };
       const own = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const nextDoor = (await Promise.all(forModel.comparisons.map(readNextDoor))).flat();
-      const list = changes.list.filter((change) => !isCompared(change, nextDoor) && !isInState(change, changes, own));
+      const list = changes.list.filter(
+        (change) => change.earlier || (!isCompared(change, nextDoor) && !isInState(change, changes, own)),
+      );
       if (list.length === 0) return { changes };
       const path = `/?since=${instant(Date.parse(symptomAt) - LOOK_BACK_MS)}`;
       const { id: _id, ...evidence } = await describeEvidence(
@@ -100,6 +103,7 @@ const PARAMETERS = ['since', 'until', 'service', 'host', 'match'];
 const USAGE = `the path is /, with any of ${PARAMETERS.join(', ')}. A time is an age such as 7d, or like 2026-01-31T03:00:00Z`;
 const MAX_READ = 300;
 const MAX_LINES = 30;
+const MAX_FILTER_CHARS = 80;
 
 /** Answers a query from a ticket of the service `own` with the changes that it may see, newest first. */
 export async function answerChangesQuery(
@@ -127,8 +131,12 @@ export async function answerChangesQuery(
     .map((change) => formatLine({ ...change, hosts: change.host ? [change.host] : [] }))
     .filter((line) => line.toLowerCase().includes(match));
   const omitted = describeOmitted({ omitted: found.length - MAX_LINES, ...(read.isCut && { isCut: true }) });
+  const filters = Object.entries({ service, host, match }).flatMap(([name, value]) =>
+    value ? `${name}=${toOneLine(value, MAX_FILTER_CHARS)}` : [],
+  );
+  const scope = `${until ? `to ${formatTime(instant(Math.max(0, untilMs)))}` : 'on'}${filters.length > 0 ? `, only for ${filters.join(', ')}` : ''}`;
   const body = [
-    `${formatCountWithNoun(Math.min(found.length, MAX_LINES), 'logged change')} from ${formatTime(instant(Math.max(0, sinceMs)))} on`,
+    `${formatCountWithNoun(Math.min(found.length, MAX_LINES), 'logged change')} from ${formatTime(instant(Math.max(0, sinceMs)))} ${scope}`,
     ...found.slice(0, MAX_LINES),
     omitted && `${omitted}: narrow the query with until, service or host`,
     describeDamage([read]).gap,

@@ -75,14 +75,18 @@ export async function findChangeScope(
   const ownHosts = toNames([...violations.flatMap(listNamedHosts), ...(own.configuredHosts ?? [])]);
   const services = toNames([...upstream, ...clients].map(({ subject }) => subject.name));
   const hosts = toNames([...upstream, ...clients].flatMap(({ configuredHosts = [] }) => configuredHosts));
+  const sharesHost = ({ configuredHosts = [] }: SubjectContext) =>
+    configuredHosts.some((host) => ownHosts.has(host.toLowerCase()));
+  const neighbours = toNames(others.filter(sharesHost).map(({ subject }) => subject.name));
   return {
-    services: [...new Set([...ownServices, ...services])],
+    services: [...new Set([...ownServices, ...services, ...neighbours])],
     hosts: [...new Set([...ownHosts, ...hosts])],
     relate(change) {
       const [service, host = ''] = [change.service?.toLowerCase(), change.host?.toLowerCase()];
       if (service === undefined) return ownHosts.has(host) ? 'own' : host === '' || hosts.has(host) ? 'related' : null;
       if (ownServices.has(service)) return 'own';
-      if (services.has(service) || ownHosts.has(host)) return 'related';
+      // A change that names no host may be on any of its service's.
+      if (services.has(service) || (host ? ownHosts.has(host) : neighbours.has(service))) return 'related';
       if (!findVisibleService(contexts, from, service)) return 'undeclared';
       return isImplicitSubject(from) && change.kind !== 'restart' ? 'distant' : null;
     },

@@ -120,7 +120,7 @@ describe("a ticket's changes", () => {
     expect(await listLines()).toEqual(['mysql: repair: reload mysql']);
   });
 
-  it("show an earlier ticket's repair in one line", async () => {
+  it("show Medic's earlier repairs in one line, after the other changes", async () => {
     const step = (ticket: number, summary: string, minutes: number): Entry => {
       const at = minutesBefore(minutes);
       return {
@@ -133,15 +133,49 @@ describe("a ticket's changes", () => {
         at,
       };
     };
-    const { listLines } = await openEstate([
-      step(1, 'repair: restore my.cnf', 9),
-      step(1, 'repair: reload mysql', 8),
-      step(2, 'repair: reload mysql', 3),
+    const { gather, listLines } = await openEstate([
+      step(1, 'repair: restore my.cnf', 40),
+      { ...step(1, "my.cnf was edited (during Medic's repair)", 40), kind: 'edit' },
+      ...Array.from({ length: 12 }, (_, at) => step(2, `repair: delete rule ${at + 1}`, 14 - at)),
+      report({ service: 'flags', summary: 'gift-notes on', at: minutesBefore(90) }),
+      step(3, 'repair: restore my.cnf', -1),
+      step(3, 'repair: reload mysql', -2),
     ]);
     expect(await listLines()).toEqual([
-      'mysql: repair: reload mysql (db-1; approved by ana; for mysql/2)',
-      'mysql: repair: restore my.cnf; repair: reload mysql (db-1; approved by ana; for mysql/1)',
+      'mysql on db-1: repair: restore my.cnf; repair: reload mysql (approved by ana; for mysql/3)',
+      'flags: gift-notes on (reported)',
+      "mysql on db-1: repair: delete rule 1; 10 more steps; repair: delete rule 12 (approved by ana; for mysql/2); and 2 more changes from Medic's earlier repairs (mysql/1)",
     ]);
+    expect((await gather()).list.at(-1)).toMatchObject({ notBefore: minutesBefore(14), at: minutesBefore(3) });
+  });
+
+  it('include a report about a service on the same host, unless it names another host', async () => {
+    const { listLines } = await openEstate([
+      report({ service: 'Links', summary: 'socket renamed' }),
+      report({ service: 'links', host: 'web-9', summary: 'elsewhere' }),
+      report({ service: 'wiki', summary: 'unrelated' }),
+    ]);
+    expect(await listLines()).toEqual(['Links: socket renamed (reported)']);
+  });
+
+  it('name the service and host of each restart', async () => {
+    const named = (service: string, minutes: number) => ({
+      ...restart(service, 'web-1', minutes),
+      summary: `${service} was restarted`,
+    });
+    const { listLines } = await openEstate([named('shop', 3), named('shop', 2), named('links', 1)]);
+    expect(await listLines()).toEqual([
+      'shop on web-1: at least 2 restarts from then on',
+      'links on web-1 was restarted',
+    ]);
+  });
+
+  it("leave a distant host's repair to a query, which says what it searched", async () => {
+    const { query } = await openEstate([
+      { service: 'host.mail-1', host: 'mail-1', kind: 'repair', summary: 'repair: stop meter-export' },
+    ]);
+    expect(await query('/')).toContain('Z: mail-1: repair: stop meter-export');
+    expect(await query('/?service=mysql')).toMatch(/^0 logged changes .*only for service=mysql/);
   });
 
   it('are those of its service, hosts, dependencies, clients and environment, and then undeclared services', async () => {
@@ -165,7 +199,7 @@ describe("a ticket's changes", () => {
       'shop: own',
       'mysql: dependency',
       'haproxy: client',
-      'links: next door (web-1)',
+      'links on web-1: next door',
       'db-1: rebooted',
       'new CDN (reported)',
       'flags: gift-notes on (reported by ana)',
@@ -188,7 +222,7 @@ describe("a ticket's changes", () => {
     ]);
     const violations = [{ ...violation('alert:Errors', null), alert: { labels } }];
     expect(await listLines({ ticket: ticketId('alerts.production', 1), violations })).toEqual([
-      'checkout: deployed (app-7; reported)',
+      'checkout on app-7: deployed (reported)',
       'flags: gift-notes on (reported)',
       'mysql: upgraded',
     ]);
@@ -207,8 +241,8 @@ describe("a ticket's changes", () => {
       restart('shop', 'web-1', 5),
     ]);
     expect(await listLines()).toEqual([
-      'shop: gift wrap, and a restart (web-1, web-2; reported)',
-      'shop: 2 restarts from then on (web-1)',
+      'shop on web-1, web-2: gift wrap, and a restart (reported)',
+      'shop on web-1: at least 2 restarts from then on',
     ]);
     expect((await gather()).list[0]?.at).toBe(minutesBefore(9));
   });
@@ -250,7 +284,7 @@ describe('the evidence that a model gets', () => {
       'Related changes, relative to 2027-01-05T03:00:00Z, when the symptom was first seen:',
       '2027-01-05T03:04:00Z, 4 min after: new CDN (reported)',
       '2027-01-05T02:57:00Z, 3 min before: shop: gift wrap (reported) [revision ab12ab12ab12]',
-      '2027-01-05T02:40:00Z, 20 min before: mysql: restarted (db-1)',
+      '2027-01-05T02:40:00Z, 20 min before: mysql on db-1: restarted',
     ]);
   });
 

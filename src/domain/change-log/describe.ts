@@ -1,22 +1,34 @@
-import { type Instant, msBetween } from '../ids.js';
-import { formatFirst } from '../render/format-values.js';
+import { type Instant, isImplicitSubject, msBetween } from '../ids.js';
+import { formatCountWithNoun, formatFirst } from '../render/format-values.js';
 import { formatAge } from '../text/age.js';
 import type { RelatedChange, RelatedChanges } from './related-changes.js';
 
-/** For example, `orders: release 102 -> 104, and a restart (web-1)`, or `flag gift-notes on (reported by ana)`. */
-export function describeChange(change: Omit<RelatedChange, 'id' | 'at'>): string {
-  const { service, hosts, summary, hasRestart, restarts, ticket } = change;
-  const where = formatFirst(hosts);
-  const owner = service ?? where;
-  const notes = [service && where, describeSource(change), ticket && !summary.includes(ticket) && `for ${ticket}`];
+type Described = Omit<RelatedChange, 'id' | 'at'>;
+
+/** For example, `orders on web-1: release 102 -> 104, and a restart`, or `flag gift-notes on (reported by ana)`. */
+export function describeChange(change: Described): string {
+  const { summary, hasRestart, ticket, earlier } = change;
+  const notes = [describeSource(change), ticket && !summary.includes(ticket) && `for ${ticket}`].filter(Boolean);
   return [
-    owner && !`${summary} `.startsWith(`${owner} `) && !summary.startsWith(`${owner}:`) && `${owner}: `,
-    restarts ? `${restarts} restarts from then on` : summary,
+    describeWithOwner(change),
     hasRestart && ', and a restart',
-    notes.some(Boolean) && ` (${notes.filter(Boolean).join('; ')})`,
+    notes.length > 0 && ` (${notes.join('; ')})`,
+    earlier && `; and ${formatCountWithNoun(earlier.count, 'more change')} from Medic's earlier repairs`,
+    earlier?.tickets[0] && ` (${formatFirst(earlier.tickets)})`,
   ]
     .filter(Boolean)
     .join('');
+}
+
+function describeWithOwner({ kind, service, hosts, summary, restarts }: Described): string {
+  // A process can restart many times between two readings.
+  const text = restarts ? `at least ${restarts} restarts from then on` : summary;
+  const where = formatFirst(hosts);
+  const name = service === undefined || (where && isImplicitSubject(service)) ? where : service;
+  if (!name) return text;
+  const owner = where && name !== where ? `${name} on ${where}` : name;
+  const isSubject = `${text} `.startsWith(`${name} `) && (kind === 'restart' || owner === name);
+  return isSubject || text.startsWith(`${name}:`) ? owner + text.slice(name.length) : `${owner}: ${text}`;
 }
 
 function describeSource({ kind, source, author }: Pick<RelatedChange, 'kind' | 'source' | 'author'>): string {

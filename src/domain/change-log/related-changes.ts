@@ -1,14 +1,20 @@
-import { type Instant, msBetween } from '../ids.js';
+import { type Instant, msBetween, type TicketId } from '../ids.js';
+import { formatCountWithNoun } from '../render/format-values.js';
 import { truncateText } from '../text/plain-text.js';
 import type { LoggedChange } from './logged-change.js';
 
-/** One line of a ticket's changes. It can stand for several entries of the log, and has the time of the first. */
+/**
+ * One line of a ticket's changes. It can stand for several entries of the log, and has the time of the first. A repair
+ * has the period from its first step to its last.
+ */
 export interface RelatedChange extends Omit<LoggedChange, 'environment' | 'host'> {
   readonly hosts: readonly string[];
   /** Set if a restart put it into effect. */
   readonly hasRestart?: true;
   /** Set if it stands for several restarts. */
   readonly restarts?: number;
+  /** On Medic's last repair before the symptom: the other lines of its repairs, and their tickets, newest first. */
+  readonly earlier?: { readonly count: number; readonly tickets: readonly TicketId[] };
 }
 
 export interface RelatedChanges {
@@ -35,7 +41,7 @@ export const LOOK_BACK_MS = 24 * 60 * MINUTE_MS;
 const RECENT_MS = 120 * MINUTE_MS;
 const ROLLOUT_MS = 30 * MINUTE_MS;
 const RESTART_WITHIN_MS = 5 * MINUTE_MS;
-const MAX = { lines: 12, restartLines: 3, ownPerRound: 3, hosts: 20, summary: 240 };
+const MAX = { lines: 12, restartLines: 3, ownPerRound: 3, hosts: 20, summary: 240, steps: 3 };
 
 interface Line {
   readonly entries: [LoggedChange, ...LoggedChange[]];
@@ -49,9 +55,15 @@ export function selectChanges(
   relate: (change: LoggedChange) => Relation | null,
 ): Pick<RelatedChanges, 'list' | 'omitted'> {
   const related = changes.filter((change) => relate(change) !== null);
+  const lines = foldChanges(related, symptomAt);
+  const isEarlierRepair = (line: Line) =>
+    getEnd(line) < symptomAt && line.entries.every(({ kind, ticket }) => kind === 'repair' || ticket !== undefined);
+  const repairs = foldRepairs(lines.filter(isEarlierRepair));
+  const maxLines = MAX.lines - repairs.length;
   const rounds = new Map<string, number>();
   // Each service gets a line before any gets another, so that a noisy one hides no other.
-  const ranked = foldChanges(related, symptomAt)
+  const ranked = lines
+    .filter((line) => !isEarlierRepair(line))
     .map((line) => ({ line, change: line.entries[0], leadMs: msBetween(getEarliestTime(line.entries[0]), symptomAt) }))
     .sort((a, b) => Number(a.leadMs < 0) - Number(b.leadMs < 0) || Math.abs(a.leadMs) - Math.abs(b.leadMs))
     .map(({ line, change, leadMs }) => {
@@ -67,13 +79,24 @@ export function selectChanges(
       return { line, nearness, round: round + Number(isRestart(change)), isRestart: isRestart(change) };
     })
     .sort((a, b) => a.round - b.round || Number(a.isRestart) - Number(b.isRestart) || a.nearness - b.nearness);
-  const room = Math.max(0, MAX.lines - ranked.filter((one) => !one.isRestart).length);
+  const room = Math.max(0, maxLines - ranked.filter((one) => !one.isRestart).length);
   const restarts = ranked.filter((one) => one.isRestart).slice(0, Math.min(MAX.restartLines, room));
   const kept = ranked.filter((one) => !one.isRestart || restarts.includes(one));
-  const list = kept.slice(0, MAX.lines).map(({ line }) => toRelatedChange(line));
-  return { list, omitted: ranked.length - list.length };
+  const list = kept.slice(0, maxLines).map(({ line }) => toRelatedChange(line));
+  return { list: [...list, ...repairs], omitted: ranked.length - list.length };
 }
 
+/** Gives Medic's own repairs one line, which describes the latest. That one may have caused the symptom. */
+function foldRepairs(lines: readonly Line[]): RelatedChange[] {
+  const newestFirst = lines.toSorted((a, b) => getEnd(b).localeCompare(getEnd(a))).map(toRelatedChange);
+  const latest = newestFirst.find(({ kind }) => kind === 'repair') ?? newestFirst[0];
+  if (!latest) return [];
+  const others = newestFirst.filter((one) => one !== latest);
+  const tickets = [...new Set(others.flatMap(({ ticket }) => ticket ?? []))];
+  return [others.length > 0 ? { ...latest, earlier: { count: others.length, tickets } } : latest];
+}
+
+const getEnd = ({ entries }: Line): Instant => (entries.at(-1) ?? entries[0]).at;
 const isRestart = ({ kind }: LoggedChange): boolean => kind === 'restart';
 const getOwner = ({ service, host }: LoggedChange): string => (service ?? host ?? '').toLowerCase();
 const getEarliestTime = ({ at, notBefore }: LoggedChange): Instant => notBefore ?? at;
@@ -131,18 +154,31 @@ const isPutIntoEffect = ({ entries, restarts }: Line, restart: LoggedChange): bo
   );
 
 /** A pipeline knows more about its release than Medic does, so its words and link are preferred. */
-function toRelatedChange({ entries, restarts }: Line): RelatedChange {
+function toRelatedChange(line: Line): RelatedChange {
+  const { entries, restarts } = line;
   const [first] = entries;
   const best = entries.find(({ source }) => source !== 'Medic') ?? first;
   const { environment: _environment, host: _host, ...change } = { ...first, ...best };
-  const steps = first.kind === 'repair' ? [...new Set(entries.map(({ summary }) => summary))] : [change.summary];
+  const hasSteps = first.kind === 'repair' && entries.length > 1;
   return {
     ...change,
-    at: first.at,
-    notBefore: first.notBefore,
-    summary: truncateText(steps.join('; '), MAX.summary),
+    at: hasSteps ? getEnd(line) : first.at,
+    notBefore: hasSteps ? getEarliestTime(first) : first.notBefore,
+    summary: hasSteps ? describeSteps(entries) : truncateText(change.summary, MAX.summary),
     hosts: [...new Set([...entries, ...restarts].flatMap(({ host }) => host ?? []))].slice(0, MAX.hosts),
     ...(restarts.length > 0 && first.kind !== 'reboot' && { hasRestart: true }),
     ...(isRestart(first) && entries.length > 1 && { restarts: entries.length }),
   };
+}
+
+/** The last step is kept, because it may say that the repair failed or was rolled back. */
+function describeSteps(entries: readonly LoggedChange[]): string {
+  const steps = [...new Set(entries.map(({ summary }) => summary))];
+  const shown =
+    steps.length > MAX.steps
+      ? steps.toSpliced(1, steps.length - 2, formatCountWithNoun(steps.length - 2, 'more step'))
+      : steps;
+  const whole = shown.join('; ');
+  if (whole.length <= MAX.summary) return whole;
+  return shown.map((step) => truncateText(step, Math.floor(MAX.summary / shown.length))).join('; ');
 }

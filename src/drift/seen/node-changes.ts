@@ -1,8 +1,10 @@
 import { posix } from 'node:path';
+import { formatAge } from '../../domain/text/age.js';
 import { redact } from '../../domain/text/redact.js';
 import type { SeenChange } from '../../evidence/seen-changes.js';
 import { isWithin } from '../../policy/classifiers/paths.js';
 import { isSameValue } from '../compare/healthy-value.js';
+import { parseManagerReport } from '../snapshot/process-facts.js';
 import { getFact, HOST_FILES, isInDataDir, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
 import { listEdits } from './edits.js';
 import { type FindPackages, listReplacedPrograms } from './packages.js';
@@ -36,7 +38,11 @@ export async function listNodeChanges(sighting: Sighting, findPackages: FindPack
     .map((one) => ({ ...one, host: node.host, summary: redact(one.summary, { known: secrets }).text }));
 }
 
-const getName = ({ node: { name, runner } }: Sighting): string => (runner.kind === 'unknown' ? name : runner.name);
+/** A node is often named after its host, which must not seem to have restarted. */
+function getName({ node: { name, host, runner }, snapshot }: Sighting): string {
+  if (runner.kind !== 'unknown') return runner.name;
+  return name === host ? (snapshot.process.name ?? 'its process') : name;
+}
 
 function listReboots(sighting: Sighting): readonly SeenChange[] {
   const { before, snapshot, clock, node } = sighting;
@@ -47,22 +53,32 @@ function listReboots(sighting: Sighting): readonly SeenChange[] {
 
 function findRestart(sighting: Sighting): SeenChange | null {
   const { node, before, snapshot, clock } = sighting;
-  const [old, { runId, startedAtMs, restarts }] = [before.process, snapshot.process];
+  const [old, { runId, startedAtMs }] = [before.process, snapshot.process];
   if (startedAtMs === null || old.startedAtMs === null || !isSinceBefore(sighting, startedAtMs)) return null;
   if (runId && old.runId ? runId === old.runId : startedAtMs <= old.startedAtMs) return null;
   if (old.startedAtMs < clock.bootedAtMs && startedAtMs - clock.bootedAtMs < BOOT_START_MS) return null;
-  const isAutomatic = (restarts ?? 0) > (old.restarts ?? Number.POSITIVE_INFINITY);
-  const verb = isAutomatic
-    ? 'exited, and was restarted automatically'
-    : `was ${old.state === 'stopped' ? '' : 're'}started`;
   return {
     ...findTime(sighting, startedAtMs),
     // Without a service manager, the time of the start is calculated, and varies a little.
     key: `${node.name} ${node.runner.kind === 'unknown' ? runId : startedAtMs}`,
     kind: 'restart',
-    summary: `${getName(sighting)} ${verb}`,
+    summary: `${getName(sighting)} ${describeStart(sighting, startedAtMs)}`,
     series: `process ${node.name}`,
   };
+}
+
+/** systemd gives times in whole seconds, so the two halves of a restart can seem this far apart. */
+const RESTART_GAP_MS = 2_000;
+
+function describeStart(sighting: Sighting, startedAtMs: number): string {
+  const { before, snapshot, records } = sighting;
+  const automatic = (snapshot.process.restarts ?? 0) - (before.process.restarts ?? Number.POSITIVE_INFINITY);
+  if (automatic > 0) return `exited, and was restarted automatically${automatic > 1 ? ` ${automatic} times` : ''}`;
+  const { stoppedAtMs = startedAtMs } = parseManagerReport(records);
+  const isAfterEarlierRun = stoppedAtMs >= (before.process.startedAtMs ?? 0);
+  if (isAfterEarlierRun && startedAtMs - stoppedAtMs > RESTART_GAP_MS)
+    return `was started ${formatAge(startedAtMs - stoppedAtMs)} after it had stopped`;
+  return before.process.state === 'stopped' ? 'was started' : 'was restarted';
 }
 
 const getTarget = (snapshot: Snapshot, name: string): string | undefined =>

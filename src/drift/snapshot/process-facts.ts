@@ -10,6 +10,8 @@ export interface ManagerReport extends Omit<ProcessState, 'runId'> {
   readonly properties: readonly (readonly [name: string, value: string])[];
   /** Describes the latest exit, if it was a failure. */
   readonly failure: string | null;
+  /** When it last stopped, even if it has started since. */
+  readonly stoppedAtMs?: number;
   readonly isRestartScheduled?: boolean;
   /** When systemd began running the unit's `ExecStartPre` commands, if they are still running. */
   readonly preparingSinceMs?: number;
@@ -79,6 +81,7 @@ function parseUnit(lines: readonly string[]): ManagerReport {
     startedAtMs: getTime('ExecMainStartTimestamp') ?? null,
     isRestartScheduled: get('SubState') === 'auto-restart',
     preparingSinceMs: get('SubState') === 'start-pre' ? getTime('StateChangeTimestamp') : undefined,
+    stoppedAtMs: getTime('InactiveEnterTimestamp'),
     restarts: values.has('NRestarts') ? Number(get('NRestarts')) : null,
     // systemd reports the watchdog timeout of the latest run, and `infinity` if it has no record of a run.
     properties: names
@@ -116,6 +119,7 @@ const Container = z.object({
     OOMKilled: z.boolean().optional(),
     Error: z.string().optional(),
     StartedAt: z.string(),
+    FinishedAt: z.string().optional(),
   }),
   restarts: z.number(),
   mounts: z.array(z.object({ Source: z.string(), Destination: z.string(), RW: z.boolean() })).nullable(),
@@ -146,6 +150,7 @@ function parseContainer(text: string | undefined): ManagerReport | null {
   return {
     state: state.Pid > 0 ? 'running' : 'stopped',
     startedAtMs: Date.parse(state.StartedAt) || null,
+    stoppedAtMs: Date.parse(state.FinishedAt ?? '') || undefined,
     restarts,
     properties: Object.entries(properties).map(([name, value]) => [
       name,

@@ -52,7 +52,7 @@ describe("a ticket's changes", () => {
     expect(readRow(withChanges())).toEqual([
       `(3 min before)  flags: gift-notes on (reported by ana) ${URL}`,
       `(4 min before)  ${HOSTILE} (reported)`,
-      '(5 min before)  tikv: release 102 -> 104, and a restart (kv-1)',
+      '(5 min before)  tikv on kv-1: release 102 -> 104, and a restart',
       '(10 h before)  old (reported)',
       'and 3 more',
     ]);
@@ -97,7 +97,7 @@ describe("a ticket's changes", () => {
       ?.split('\n');
     expect(lines?.slice(0, 4).map((line) => line.replace(/^- \S+ /, ''))).toEqual([
       'change: `old (reported)`',
-      'change: `tikv: release 102 -> 104, and a restart (kv-1)`',
+      'change: `tikv on kv-1: release 102 -> 104, and a restart`',
       `change: \`${HOSTILE} (reported)\``,
       `change: \`flags: gift-notes on (reported by ana)\` <${URL}>`,
     ]);

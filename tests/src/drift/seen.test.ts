@@ -17,7 +17,7 @@ const started = (restarts = 0): Snapshot['process'] => ({
   restarts,
 });
 
-const compare = (before: Parts, now: Parts, bootedAtMs = 0) =>
+const compare = (before: Parts, now: Parts, bootedAtMs = 0, output = '') =>
   listNodeChanges(
     {
       node: {
@@ -32,7 +32,7 @@ const compare = (before: Parts, now: Parts, bootedAtMs = 0) =>
       before: buildSnapshot(before),
       snapshot: buildSnapshot({ at: instant(NOW_MS), ...now }),
       clock: { nowMs: NOW_MS, bootedAtMs, zone: '+0000', offsetMs: 0 },
-      records: new Records(''),
+      records: new Records(output),
       secrets: [],
     },
     async (paths) => new Map(paths.map((path) => [path, 'nginx 1.26.3-2'])),
@@ -48,6 +48,21 @@ it('logs a reboot for the host, without the start that follows it', async () => 
 it('tells an automatic restart from another', async () => {
   expect(await compare({}, { process: started() })).toMatchObject([{ summary: 'app was restarted' }]);
   expect(await compare({}, { process: started(1) })).toMatchObject([{ summary: expect.stringContaining('automatic') }]);
+});
+
+it('counts the automatic restarts between two readings', async () => {
+  expect(await compare({}, { process: started(6) })).toMatchObject([{ summary: expect.stringContaining('6 times') }]);
+});
+
+it.each([
+  [1, 'app was restarted'],
+  [45, 'app was started 45 s after it had stopped'],
+])('describes a start %d s after the stop', async (seconds, summary) => {
+  const time = instant(CHANGED_MS + 5_000 - seconds * 1_000)
+    .slice(0, 19)
+    .replace('T', ' ');
+  const unit = `out\0unit\0InactiveEnterTimestamp=Mon ${time} UTC\0`;
+  expect(await compare({}, { process: started() }, 0, unit)).toMatchObject([{ summary }]);
 });
 
 it("dates a package's upgrade by the time its file was put in place", async () => {

@@ -2,6 +2,7 @@
 # Functions that read a node's systemd unit.
 
 status_properties=ActiveState,SubState,StateChangeTimestamp,Result,MainPID,NRestarts,ExecMainCode,ExecMainStatus
+status_properties+=,InactiveEnterTimestamp
 status_properties+=,ExecMainStartTimestamp,FragmentPath,DropInPaths,EnvironmentFiles,StateDirectory,RuntimeDirectory
 status_properties+=,ConfigurationDirectory
 
