@@ -51,7 +51,9 @@ import type { Webhook, WebhookRelay } from './webhook-relay.js';
 const MAX_RUNS = 50;
 /** Interval at which ended alerts are cleared and stored webhooks are retried. */
 const UPKEEP_INTERVAL_MS = 60_000;
-const POLL_INTERVAL_MS = 15_000;
+const POLL_INTERVAL_MS = 5_000;
+/** Some services know their nodes only after their first sample. The first poll is the one after this time. */
+const FIRST_SAMPLE_MS = 12_500;
 const OBSERVE_TIMEOUT_MS = 4_000;
 
 export interface OpenIntakeOptions {
@@ -156,8 +158,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Pick<Liste
   const every = (ms: number, chore: () => Promise<unknown>) =>
     void repeat(ms, stopped.signal, () => chore().catch(warn));
   every(UPKEEP_INTERVAL_MS, () => spool.drain(deliver));
-  // Some services know their nodes only after their first sample.
-  const readyAtMs = now() + (options.estate.subjects.length > 0 ? POLL_INTERVAL_MS / 2 : 0);
+  const readyAtMs = now() + (options.estate.subjects.length > 0 ? FIRST_SAMPLE_MS : 0);
   // The next poll does not wait for this one, so that alerts are still seen while the store or Temporal hangs.
   if (isPolling) every(POLL_INTERVAL_MS, async () => now() >= readyAtMs && isOnDuty() && void poll().catch(warn));
   else every(UPKEEP_INTERVAL_MS, async () => isOnDuty() && sweep());

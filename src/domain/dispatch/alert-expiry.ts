@@ -34,7 +34,7 @@ export interface AlertListing {
 
 /** A restarted Alertmanager has no alerts until Prometheus resends them, about once a minute. */
 const MISSING_GRACE_MS = 5 * 60_000;
-/** Four polls. Behind a load balancer, one poll can get its list from one replica and the start time from another. */
+/** Several polls. Behind a load balancer, one poll can get its list from one replica and the start time from another. */
 const CONFIRM_MS = 40_000;
 
 export function applyListing(key: string, alert: FiringAlert, listing: AlertListing, nowMs: number): FiringAlert {
