@@ -5,17 +5,16 @@ import { connectClient } from '../../app/client/connection.js';
 import { type LabTickets, openLabTickets } from '../../app/eval/tickets.js';
 import { readInstance } from '../../app/instance/process/instance.js';
 import { pollUntil } from '../../chaos/poll-until.js';
-import { USER } from '../../lab/machines/access.js';
 import { runInMachine } from '../../lab/machines/machine-exec.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
 import { openHomeStore } from '../../src/evidence/home.js';
-import { JOURNAL_DIR } from '../../src/host/ssh.js';
 import { type Checkouts, type Figures, pairFigures } from './figures.js';
-import { serveScriptedModel, type ToolCall } from './scripted-model.js';
+import { servePolledAlerts } from './polled-alerts.js';
+import { configure, decide, FAULTS, type Fault, GOOD_SETTING, HOST } from './response-faults.js';
+import { serveScriptedModel } from './scripted-model.js';
 import { APPS, SETUPS, type ServiceHosts, withServiceHosts } from './service-hosts.js';
 
-const HOST = 'web-1';
 const INTAKE = '127.0.0.1:29465';
 const TOKEN = 'token-of-the-benchmark';
 const POLLING = { withinMs: 240_000, everyMs: 2_000 };
@@ -23,17 +22,19 @@ const POLLING = { withinMs: 240_000, everyMs: 2_000 };
 const THINK_MS = 7_000;
 /** The time in which a person should be able to understand a plan. */
 const READ_MS = 15_000;
-const [GOOD, BAD] = ['PAGE_SIZE=50', 'PAGE_SIZE=0'];
+/** An application, nginx and PostgreSQL. */
+const ASKED_ABOUT = ['packs-0', 'packs-3', 'packs-4'];
 
 interface Run {
   readonly dir: string;
   readonly model: Awaited<ReturnType<typeof serveScriptedModel>>;
+  readonly alerts: Awaited<ReturnType<typeof servePolledAlerts>>;
 }
 
 /**
- * Measures Medic's own delays on a real host with five services. Three times, an application gets a bad setting, an
- * alert is forwarded, and a scripted model proposes an edit and a restart. Then `medic investigate` gets a question about
- * each service. Each figure is a mean, in milliseconds.
+ * Measures Medic's own delays on a real host with five services. Each fault fires an alert, which Medic polls, and a
+ * scripted model proposes the repair: twice an edit and a restart, and once the deletion of twelve firewall rules. Then
+ * `medic investigate` gets three questions. Each figure is a mean, in milliseconds.
  */
 export async function measureResponse(checkouts: Checkouts): Promise<Figures> {
   const measure = (checkout: string) => withServiceHosts([HOST], (hosts) => measureCheckout(checkout, hosts));
@@ -42,16 +43,20 @@ export async function measureResponse(checkouts: Checkouts): Promise<Figures> {
 }
 
 async function measureCheckout(checkout: string, { dir, listServices, writeConfig }: ServiceHosts) {
-  for (const { unit } of APPS) await configure(dir, unit, GOOD);
+  for (const { unit } of APPS) await configure(dir, unit, GOOD_SETTING);
+  const alerts = await servePolledAlerts();
   const subjects = listServices(HOST, 'packs').map((one) => ({ ...one, autonomy: 'ask' }));
   const config = writeConfig('medic', {
     subjects,
+    tools: { alertmanager: { url: alerts.url } },
+    alerts: { poll: true },
     anonymous: { approve: ['reversible'], subjects: ['all'] },
     intake: { listen: INTAKE, token: { env: 'INTAKE_TOKEN' } },
   });
   const services = SETUPS.packs.map((_, at) => `packs-${at}`);
   const home = join(dir, 'home');
-  const model = await serveScriptedModel(decide, THINK_MS);
+  let standing: Fault | undefined;
+  const model = await serveScriptedModel((text, tools) => decide(standing, text, tools), THINK_MS);
   const env = { ANTHROPIC_BASE_URL: model.url, ANTHROPIC_API_KEY: 'scripted-model-key', INTAKE_TOKEN: TOKEN };
   const options = { env, stdio: ['ignore', 2, 2], reject: false, forceKillAfterDelay: false } as const;
   const medic = (...args: string[]) =>
@@ -60,46 +65,44 @@ async function measureCheckout(checkout: string, { dir, listServices, writeConfi
   try {
     for (const name of services)
       await waitFor(`a snapshot of ${name}`, async () => (await listNodesWithSnapshots(openHomeStore(home), name))[0]);
+    await waitFor('a poll of the alerts', async () => alerts.isPolled());
     const { client, connection } = await connectClient({ ...readInstance({ home }), withinMs: 30_000 });
     const samples: Record<string, number>[] = [];
-    for (const [at, { unit }] of APPS.entries()) {
-      const service = `packs-${at}`;
-      samples.push(await repair({ dir, model }, { service, unit }, openLabTickets({ client, home }, service)));
+    for (const fault of FAULTS) {
+      standing = fault;
+      samples.push(await repair({ dir, model, alerts }, fault, openLabTickets({ client, home }, fault.service)));
     }
+    standing = undefined;
     await connection.close();
-    for (const name of services) samples.push(await ask(model, () => medic('investigate', `why is ${name} slow?`)));
+    for (const name of ASKED_ABOUT) samples.push(await ask(model, () => medic('investigate', `why is ${name} slow?`)));
     process.stderr.write(`${JSON.stringify(samples)}\n`);
     return average(samples);
   } finally {
     up.kill();
     await up;
     model.close();
+    alerts.close();
   }
 }
 
-function configure(dir: string, unit: string, setting: string): Promise<string> {
-  const script = `mkdir -p /etc/systemd/system/$1.service.d
-printf '%s\\n' [Service] EnvironmentFile=/etc/default/$1 > /etc/systemd/system/$1.service.d/settings.conf
-echo "$2" > /etc/default/$1
-systemctl daemon-reload
-systemctl restart $1`;
-  return runInMachine(dir, HOST, ['bash', '-ec', script, 'bash', unit, setting]);
-}
-
-async function repair({ dir, model }: Run, { service, unit }: Record<'service' | 'unit', string>, tickets: LabTickets) {
+async function repair({ dir, model, alerts }: Run, fault: Fault, tickets: LabTickets) {
+  const { kind, alertname, service } = fault;
   const reach = (phase: string) =>
     waitFor(`${service} to be ${phase}`, async () => (await tickets.list())?.find((one) => one.phase === phase));
-  await configure(dir, unit, BAD);
+  await fault.inject(dir);
   await sleep(POLLING.everyMs);
-  const alertMs = Date.now();
-  const alert = { labels: { alertname: `EmptyPages_${unit}`, service, instance: HOST }, startsAt: new Date(alertMs) };
-  await forward({ ...alert, status: 'firing' });
+  const alert = { labels: { alertname, service, instance: HOST }, startsAt: new Date() };
+  const alertMs = await alerts.fire(alert);
   await sleep(THINK_MS);
   const status = await reach('awaiting-approval');
   await sleep(READ_MS);
   const approvedMs = Date.now();
   await tickets.approve(status, 'trial', 'approved by the benchmark');
   await reach('verifying');
+  if ((await runInMachine(dir, HOST, ['bash', '-ec', fault.command])).includes(fault.sign))
+    throw new Error(`The plan of ${status.ticket} ran, but the fault still stands.`);
+  alerts.clear();
+  // Polls take most of a minute to confirm that an alert has ended.
   await forward({ ...alert, status: 'resolved', endsAt: new Date() });
   await reach('resolved');
   const timeline = await tickets.repository.timeline(status.ticket);
@@ -108,10 +111,12 @@ async function repair({ dir, model }: Run, { service, unit }: Record<'service' |
   const findLastMs = (type: TimelineEvent['type']) =>
     Date.parse(timeline.findLast((one) => one.type === type)?.at ?? '');
   const requests = model.requests.filter(({ ticket }) => ticket === status.ticket);
+  const planToCardMs = findLastMs('asked') - Number(requests.at(-1)?.atMs) - THINK_MS;
   return {
-    alertToRequestMs: Number(requests[0]?.atMs) - alertMs,
-    planToCardMs: findLastMs('asked') - Number(requests.at(-1)?.atMs) - THINK_MS,
-    approvalToDoneMs: findLastMs('acted') - approvedMs - (await sumCommandMs(dir, timeline)),
+    polledAlertToRequestMs: Number(requests[0]?.atMs) - alertMs,
+    planToCardMs,
+    [`${kind}PlanToCardMs`]: planToCardMs,
+    [`${kind}ApprovalToDoneMs`]: findLastMs('acted') - approvedMs,
   };
 }
 
@@ -122,47 +127,11 @@ async function forward(alert: object): Promise<void> {
   if (!response.ok) throw new Error(`The alert was refused: ${await response.text()}`);
 }
 
-/** The host's journal has the times at which each command started and ended. */
-async function sumCommandMs(dir: string, timeline: readonly TimelineEvent[]): Promise<number> {
-  const keys = timeline.flatMap((one) => (one.type === 'acted' ? one.journal : []));
-  const script = `cd ~${USER}/${JOURNAL_DIR}; for key; do cat "$key/started" "$key/exit"; done`;
-  const text = await runInMachine(dir, HOST, ['bash', '-ec', script, 'bash', ...keys]);
-  const times = [...text.matchAll(/(started|finished)At=(\d+)/g)];
-  return times.reduce((sum, [, event, ms]) => sum + (event === 'started' ? -1 : 1) * Number(ms), 0);
-}
-
 async function ask({ requests }: Run['model'], investigate: () => Promise<{ readonly durationMs: number }>) {
   const before = requests.length;
   const { durationMs } = await investigate();
   if (requests.length === before) throw new Error('The question did not reach the model.');
   return { questionMs: durationMs - (requests.length - before) * THINK_MS };
-}
-
-/** Proposes nothing until it has been sent evidence of the bad setting. */
-function decide(text: string, tools: readonly string[]): ToolCall {
-  const answer = 'Nothing shows that it is slow.';
-  if (tools.includes('answer')) return { name: 'answer', input: { answer, unknown: true } };
-  if (text.includes('a user asked')) return { name: 'escalate', input: { why: answer } };
-  const path = `/etc/default/${/EmptyPages_(\w+)/.exec(text)?.[1]}`;
-  const call = { kind: 'shell', host: HOST, command: `cat ${path}` };
-  const [, id] =
-    [...text.matchAll(/<untrusted of="(e\d+)">(.*?)<\/untrusted>/gs)].find(([all]) => all.includes(BAD)) ?? [];
-  if (!id) return { name: 'look', input: { why: 'Read the settings.', calls: [call] } };
-  const changes = [
-    { kind: 'edit-file', path, edits: [{ old: BAD, new: GOOD }] },
-    { kind: 'control-unit', operation: 'restart' },
-  ];
-  const input = {
-    title: 'Restore the page size',
-    cause: { class: 'bad-setting', target: HOST },
-    hypothesis: { claim: 'The page size was set to 0.', confidence: 0.95 },
-    evidence: [id],
-    probe: { call, faultWhen: { result: 'contains', text: BAD } },
-    effect: 'Pages have items again.',
-    risk: 'The application restarts.',
-    steps: changes.map((change) => ({ kind: 'change', target: HOST, change })),
-  };
-  return { name: 'propose', input };
 }
 
 async function waitFor<T>(what: string, read: () => Promise<T | undefined>): Promise<T> {
