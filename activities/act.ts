@@ -1,3 +1,5 @@
+import { checkLevel } from '../src/changes/permission.js';
+import { getBatchTimeoutMs } from '../src/domain/approval/batch.js';
 import { type ApprovalFacts, listChangedFacts, type Step } from '../src/domain/approval/proposal.js';
 import { listServiceFacts, listStepServices } from '../src/domain/approval/services.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
@@ -15,6 +17,7 @@ import { listNewDangers, serializeRollback, withoutHealth } from '../src/policy/
 import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
 import { joinOutput, MAX_OUTPUT_CHARS, refusedOutcome, toHttpOutcome, toShellOutcome } from './act-outcome.js';
+import { type BatchCandidate, findBatch, findBatches } from './batches.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { checkSetting, findReachedGoal, withConfirmation } from './change-step.js';
 import { startHeartbeat } from './heartbeats.js';
@@ -26,6 +29,7 @@ import {
   buildPolicyInput,
   decideOnFreshState,
   getDecisionScope,
+  type ObservedState,
   type PolicyDecisionDeps,
   scopeToOwner,
 } from './policy-decision.js';
@@ -57,7 +61,7 @@ const HEARTBEAT_INTERVAL_MS = 1_000;
  * Creates the activity that runs one step at most once. It first checks that the ticket's lease (its exclusive
  * permission to act on the service) will outlast the step. It also re-evaluates policy on a fresh cluster state, and
  * checks that the approvals are valid and still cover the step. The step is recorded in a journal before it starts, so
- * that a retry cannot run it again.
+ * that a retry cannot run it again. The steps of a batch pass the same checks, on one reading, and share an entry.
  */
 export function createActActivities(deps: ActDeps): ActionActivities {
   return {
@@ -80,18 +84,20 @@ async function executeStep(deps: ActDeps, input: ActionInput, isCauseShown = fal
   const refused = (reason: string, changes?: readonly string[]) => refusedOutcome(journal, reason, changes);
 
   const leftMs = Date.parse(input.lease.until) - deps.now();
-  if (leftMs < input.plan.timeoutMs)
+  const timeoutMs = getBatchTimeoutMs(input.plan, input.followers);
+  if (leftMs < timeoutMs)
     return refused(
       `the ticket's permission to make changes expires in ${Math.round(leftMs / 1000)} s, which is less than the command's timeout`,
     );
+  const batch = findBatch(subjectContext, input, { ...deps, journal });
   const command = input.plan.publish
     ? buildPublishCommand(subjectContext, input.plan, { ...deps, key, ticket: input.ticket })
-    : buildCommand(input.plan, key, subjectContext, deps);
+    : buildCommand({ ...input.plan, timeoutMs }, { key, script: batch?.command }, subjectContext, deps);
   if (!command.ok) return refused(command.why);
 
   const { call } = input.plan;
   if (call.kind === 'shell') subjectContext.hosts.get(call.host)?.logInForSteps?.();
-  const reached = isLaterStep(input) && (await findReachedGoal(subjectContext, input.plan));
+  const reached = isLaterStep(input) && !batch && (await findReachedGoal(subjectContext, input.plan));
   if (reached) return { outcome: 'ok', isSkipped: true, exit: null, journal, reason: `skipped: ${reached}`, tail: '' };
   const current = await recheckPolicy(deps, subjectContext, input);
   if (!current.ok) return refused(current.why);
@@ -109,6 +115,9 @@ async function executeStep(deps: ActDeps, input: ActionInput, isCauseShown = fal
     }
   }
 
+  const objection = await checkFollowers(deps, subjectContext, input, current.value);
+  if (objection) return refused(objection);
+
   const setting = await checkSetting(subjectContext, input.plan, 'start');
   if (setting && setting.verdict !== 'yes') return refused(`Medic did not change the setting: ${setting.reason}`);
 
@@ -116,7 +125,32 @@ async function executeStep(deps: ActDeps, input: ActionInput, isCauseShown = fal
   const outcome = await runAndLog(command.value, input, { journal, environment: subjectContext.environment }, deps);
   noteStep(deps, input);
   await stopIfCancelled();
-  return withConfirmation(subjectContext, { step: input.plan, journal }, outcome);
+  return withConfirmation(subjectContext, { step: input.plan, batch, journal }, outcome);
+}
+
+/** Says why the rest of a batch cannot run with its first step. Each gets its own decision, on that step's reading. */
+async function checkFollowers(
+  deps: ActDeps,
+  owner: SubjectContext,
+  input: ActionInput,
+  first: Recheck,
+): Promise<string | null> {
+  if (!input.followers) return null;
+  const shared = { owner, state: first.facts.clusterState };
+  const candidates: BatchCandidate[] = [{ ...shared, step: input.plan, stops: first.stops }];
+  const checks = input.followers.map(async (plan, at): Promise<Result<BatchCandidate>> => {
+    const own = { ...input, plan, step: input.step + at + 1 };
+    const current = await recheckPolicy(deps, owner, own, first.facts);
+    if (!current.ok) return current;
+    const [change] = listVoidingChanges(own, getStepApprovalFacts(input.basis, own.step), current.value, false);
+    const why = change ?? checkLevel(plan, owner.hosts)?.reason;
+    return why ? failure(why) : success({ ...shared, step: plan, stops: current.value.stops });
+  });
+  for (const checked of await Promise.all(checks)) {
+    if (!checked.ok) return checked.why;
+    candidates.push(checked.value);
+  }
+  return findBatches(candidates).includes(false, 1) ? 'the steps can no longer run together' : null;
 }
 
 const isLaterStep = ({ step, undoes }: ActionInput): boolean => step > 1 && !undoes;
@@ -140,7 +174,7 @@ function listVoidingChanges(
 }
 
 function noteStep({ lastStepAt, now }: ActDeps, input: ActionInput): void {
-  for (const service of listStepServices([input.plan], getActionSubject(input)))
+  for (const service of listStepServices([input.plan, ...(input.followers ?? [])], getActionSubject(input)))
     lastStepAt?.set(service, instant(now()));
 }
 
@@ -151,7 +185,13 @@ function noteStep({ lastStepAt, now }: ActDeps, input: ActionInput): void {
 const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): boolean =>
   seen.find(({ fact }) => fact === 'undo')?.value === serializeRollback({ kind: 'restore', describe, call });
 
-function buildCommand(step: Step, key: JournalKey, owner: SubjectContext, deps: ActDeps): Result<Command> {
+/** @param script - For a batch, the command that takes the place of its first step's. */
+function buildCommand(
+  step: Step,
+  { key, script }: { readonly key: JournalKey; readonly script?: string },
+  owner: SubjectContext,
+  deps: ActDeps,
+): Result<Command> {
   const { observer, hosts } = owner;
   const { call, timeoutMs, isCheck, patch, change } = step;
   const journal = formatJournalKey(key);
@@ -166,7 +206,7 @@ function buildCommand(step: Step, key: JournalKey, owner: SubjectContext, deps: 
   const host = hosts.get(call.host);
   const onHost = findJournal(owner, call, deps);
   if (!onHost) return failure(`no host named ${call.host}`);
-  const command = host ? buildStepCommand(step, call.command, host, hosts) : getPodCommand(step, call);
+  const command = host ? buildStepCommand(step, script ?? call.command, host, hosts) : getPodCommand(step, call);
   if (!command.ok) return command;
   return success(async () => {
     const limits = { timeoutMs, ignoresDetached: change !== undefined };
@@ -196,30 +236,41 @@ async function storeOutput(
   return printed;
 }
 
-type Recheck = Pick<StepEvaluation, 'approvalFacts' | 'stops'>;
+type Recheck = Pick<StepEvaluation, 'approvalFacts' | 'stops'> & { readonly facts: ObservedState };
 
-/** Returns the facts as they are now. Nothing may run while a configuration file is invalid. */
-async function recheckPolicy(deps: ActDeps, context: SubjectContext, input: ActionInput): Promise<Result<Recheck>> {
-  const { plan: step, agent } = input;
+/**
+ * Returns the facts as they are now. Nothing may run while a configuration file is invalid.
+ *
+ * @param reading - For a follower, what has just been read for the first step of its batch.
+ */
+async function recheckPolicy(
+  deps: ActDeps,
+  context: SubjectContext,
+  input: ActionInput,
+  reading?: ObservedState,
+): Promise<Result<Recheck>> {
+  const { plan: step, followers = [], agent } = input;
   const own = getActionSubject(input);
   const scoped = { ...scopeToOwner(own, input.cause, step), isUnderway: isLaterStep(input) };
   const key = journalKey(getCurrentRunId(), input);
   const phase = input.undoes ? 'undoing' : 'remediating';
   try {
     // A rollback was approved with its step, and must not wait for the shared store or a restart.
-    if (!input.undoes) await deps.confirmSettings?.(listStepServices([step], own));
+    if (!input.undoes && !reading) await deps.confirmSettings?.(listStepServices([step, ...followers], own));
     const newReach = await checkNewReach(deps, context, step);
     if (newReach) return failure(newReach);
-    const { ruling, approvalFacts, stops } = await decideOnFreshState(
-      context,
-      { now: deps.now, signal: getCancellationSignal(), scope: getDecisionScope(context, [step]) },
-      async (facts) =>
-        evaluateStepPolicy(await buildPolicyInput(deps, context, { ...scoped, step, phase, agent, facts, key })),
-    );
+    const decide = async (facts: ObservedState) => ({
+      ...evaluateStepPolicy(await buildPolicyInput(deps, context, { ...scoped, step, phase, agent, facts, key })),
+      facts,
+    });
+    const options = { now: deps.now, signal: getCancellationSignal(), scope: getDecisionScope(context, [step]) };
+    const { ruling, approvalFacts, stops, facts } = await (reading
+      ? decide(reading)
+      : decideOnFreshState(context, options, decide));
     const decision = await addServiceConsent(deps, { own, step, phase, agent }, ruling);
     const refusal = await getRefusalReason(deps, input, decision);
     return refusal === null
-      ? success({ approvalFacts: [...listServiceFacts(step), ...approvalFacts], stops })
+      ? success({ approvalFacts: [...listServiceFacts(step), ...approvalFacts], stops, facts })
       : failure(refusal);
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;

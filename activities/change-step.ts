@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Effect, inspectChange, readEffect } from '../src/changes/inspect.js';
+import { type Effect, inspectChange, type RecordedChange, readEffect } from '../src/changes/inspect.js';
 import type { HostChangeInput } from '../src/changes/kinds/kind.js';
 import { isSameValue, readSetting } from '../src/changes/kinds/settings.js';
 import { getHostInput } from '../src/changes/step.js';
@@ -72,10 +72,10 @@ const PROCESS_QUERY = { timeoutMs: 8_000, maxBytes: 1_024, canShareConnection: t
  */
 export async function withConfirmation(
   { hosts }: SubjectContext,
-  { step, journal }: { readonly step: Step; readonly journal: string },
+  { step, batch, journal }: { readonly step: Step; readonly batch: RecordedChange | null; readonly journal: string },
   getOutcome: () => ActionOutcome,
 ): Promise<ActionOutcome> {
-  const input = step.change && !step.change.isRollback ? getHostInput(step.change) : null;
+  const input = batch ?? (step.change && !step.change.isRollback ? getHostInput(step.change) : null);
   const host = input?.site.confirmSeconds ? hosts.get(input.site.host) : undefined;
   if (!input || !host) return getOutcome();
   const outcome = await Promise.resolve()
@@ -96,7 +96,11 @@ const RETRY_MS = 1_000;
  * the timer has expired and the host has had time to roll back. The verdict is `yes` if the change stays in effect, and
  * `unknown` if the host never responded.
  */
-export async function confirmChange(host: Host, input: HostChangeInput, signal?: AbortSignal): Promise<CheckVerdict> {
+export async function confirmChange(
+  host: Host,
+  input: HostChangeInput | RecordedChange,
+  signal?: AbortSignal,
+): Promise<CheckVerdict> {
   const deadline = performance.now() + (input.site.confirmSeconds ?? 0) * 1_000 + ROLLBACK_GRACE_MS;
   for (;;) {
     const { effect, problem } = await readEffect(host, input, signal);
@@ -120,10 +124,16 @@ export async function checkChangeEffect(context: SubjectContext, step: Step): Pr
     return { verdict, reason: `the change to ${name} is ${effect === 'applied' ? '' : 'not '}in effect` };
   }
   const input = step.change && getHostInput(step.change);
-  if (!input) return checkSetting(context, step, 'end');
+  return input ? checkHostEffect(context, input, step.change?.isRollback) : checkSetting(context, step, 'end');
+}
+
+export async function checkHostEffect(
+  context: SubjectContext,
+  input: HostChangeInput | RecordedChange,
+  isRollback = false,
+): Promise<CheckVerdict> {
   const host = context.hosts.get(input.site.host);
   if (!host) return { verdict: 'unknown', reason: `there is no host named ${input.site.host}` };
-  const isRollback = step.change?.isRollback;
   // The change may have blocked new SSH logins, so check its rollback over the connection that is already open.
   const { effect, problem } = await readEffect(
     isRollback ? { ...host, unshared: undefined } : host,
@@ -141,7 +151,7 @@ export async function checkChangeEffect(context: SubjectContext, step: Step): Pr
   };
 }
 
-const describeEffect = (effect: Exclude<Effect, 'unknown'>, { site }: HostChangeInput): string =>
+const describeEffect = (effect: Exclude<Effect, 'unknown'>, { site }: Pick<RecordedChange, 'site'>): string =>
   ({
     applied: 'the change is in effect',
     absent: 'the change is not in effect',

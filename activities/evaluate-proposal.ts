@@ -29,6 +29,7 @@ import type { TracedOrigin } from '../src/subject/type.js';
 import type { PolicyActivities, PolicyEvaluation, PolicyEvaluationInput } from '../workflows/activity-contract.js';
 import { type FileCache, findAffectedServices, readFilesAhead } from './affected-services.js';
 import { hashApprovalFacts, withCardHash } from './approval-facts-hash.js';
+import { findBatches } from './batches.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listUpstreamCauses } from './capacity.js';
 import { addDisruptions } from './disruption.js';
@@ -63,6 +64,8 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly onlyRestoresHealthyValues?: typeof onlyRestoresHealthyValues;
   /** A what-if replay has only one recorded state, so it overrides this to avoid polling. */
   readonly decideOnFreshState?: typeof decideOnFreshState;
+  /** A what-if replay overrides this to run the steps as they were recorded. */
+  readonly findBatches?: typeof findBatches;
 }
 
 export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
@@ -117,6 +120,7 @@ interface DecidedStep extends Pick<StepEvaluation, 'approvalFacts' | 'margin' | 
   readonly at: number;
   readonly step: Step;
   readonly decision: StepPolicyDecision;
+  readonly state: unknown;
 }
 
 interface DecidedShare extends Pick<PolicyEvaluation, 'ruling' | 'upstream' | 'origins'> {
@@ -242,6 +246,7 @@ async function decideSteps(
         ...rest,
         at,
         step,
+        state: clusterState,
         decision: await withDryRun(subjectContext, { step, ruled, clusterState }, trialDeps),
       };
     },
@@ -274,7 +279,14 @@ async function combineShares(
   const own = getActionSubject(input);
   const ordered = shares.flatMap(({ decided = [] }) => decided).sort((a, b) => a.at - b.at);
   const decided = await Promise.all(ordered.map((one) => consultOtherServices(deps, owners, input, one)));
-  const [steps, decisions] = [decided.map(({ step }) => step), decided.map(({ decision }) => decision)];
+  const steps = decided.map(({ step }) => step);
+  const joins = (deps.findBatches ?? findBatches)(
+    decided.map(({ step, state, decision }) => ({ step, state, stops: decision.stops, owner: getOwner(owners, step) })),
+  );
+  const decisions = decided.map(({ decision }, at) => ({
+    ...decision,
+    ...(joins[at] && { joinsPrevious: true as const }),
+  }));
   const { ruling, approvalFacts } = combineStepEvaluations(decided.map((one) => ({ ...one, ...one.decision })));
   const empty = input.isUnderway || ruling.kind === 'forbidden' ? null : checkEmptyPlan(steps, decisions);
   const refusal = empty ?? checkHostNames(owners, steps) ?? checkStillInGit(input, steps);

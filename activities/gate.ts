@@ -6,7 +6,7 @@ import {
   type LeaseResponse,
 } from '../src/domain/dispatch/lease.js';
 import { getActionSubject, type Instant, instant } from '../src/domain/ids.js';
-import type { GateActivities, GateRequest } from '../workflows/activity-contract.js';
+import type { GateActivities, GateRequest, StepRef } from '../workflows/activity-contract.js';
 import type { DispatcherPort, GatePort } from '../workflows/contract.js';
 import { getCurrentRunId, journalKey } from './run-id.js';
 import { getSubjectContext, type SubjectContexts } from './subject-context.js';
@@ -22,7 +22,7 @@ export interface GateDeps {
 export function createGateActivities({ subjectContexts, dispatcher, gate, now }: GateDeps): GateActivities {
   return {
     /** The services' own rules are read first, so that a frozen service takes no slot, and again once it has one. */
-    async gate({ plan, across, ...step }) {
+    async gate({ plan, across, nextTargets, ...step }) {
       const [run, subject, at] = [getCurrentRunId(), getActionSubject(step), instant(now())];
       const request: LeaseRequest = { ...step, run, key: journalKey(run, step), isLockedByGate: true };
       const own = across
@@ -44,17 +44,21 @@ export function createGateActivities({ subjectContexts, dispatcher, gate, now }:
       const locks = { hosts, ...(across && { services: listServices(across.remaining) }) };
       const refusal = await gate.requestSlot({ ticket, run, subject, target, forMs, ...locks, ...terms });
       if (refusal) return { granted: false, ...refusal, isAtGate: true };
-      return {
-        ...(await (across ? leaseAcross(dispatcher, request, across) : dispatcher.lease(request))),
-        isAtGate: true,
-      };
+      const lease = (one: LeaseRequest) => (across ? leaseAcross(dispatcher, one, across) : dispatcher.lease(one));
+      const next = await Promise.all(
+        listNextSteps(run, { ...step, nextTargets }).map((one) => lease({ ...request, ...one })),
+      );
+      return { ...(next.find(({ granted }) => !granted) ?? (await lease(request))), isAtGate: true };
     },
     async release({ unused, others = [], ...acting }) {
       const run = getCurrentRunId();
       await Promise.all([
-        ...[getActionSubject(acting), ...others].map((subject) =>
+        ...[getActionSubject(acting), ...others].flatMap((subject) => [
           dispatcher.release({ subject, run, ...(unused && { unused: journalKey(run, unused) }) }),
-        ),
+          ...(unused ? listNextSteps(run, unused) : []).map(({ key }) =>
+            dispatcher.release({ subject, run, unused: key }),
+          ),
+        ]),
         gate.tell({ kind: 'acted', ticket: acting.ticket, run }),
       ]);
     },
@@ -63,6 +67,9 @@ export function createGateActivities({ subjectContexts, dispatcher, gate, now }:
     listEndedTickets: (tickets) => gate.listEnded(tickets),
   };
 }
+
+const listNextSteps = (run: string, { nextTargets = [], ...ref }: StepRef) =>
+  nextTargets.map((target, at) => ({ target, key: journalKey(run, { ...ref, step: ref.step + at + 1 }) }));
 
 /** A place that medic.yaml does not list as a host cannot be shared, and the lock on the service covers it. */
 const listMachines = (contexts: SubjectContexts, places: readonly ServiceNode[]): string[] => [

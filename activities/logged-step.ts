@@ -1,3 +1,4 @@
+import { describeBatch } from '../src/domain/approval/batch.js';
 import { getActionSubject } from '../src/domain/ids.js';
 import type { ChangeLog } from '../src/evidence/change-log.js';
 import { beginStep } from '../src/evidence/seen-changes.js';
@@ -36,7 +37,11 @@ export async function runAndLog(
     return getOutcome;
   } finally {
     const suffix = describeOutcome(getOutcome);
-    await end(suffix === null ? null : `${undoes ? 'rollback' : 'repair'}: ${plan.describe}${suffix}`);
+    await end(
+      suffix === null
+        ? null
+        : `${undoes ? 'rollback' : 'repair'}: ${describeBatch(plan.describe, input.followers)}${suffix}`,
+    );
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Batch } from '../src/changes/batch.js';
 import type { Step } from '../src/domain/approval/proposal.js';
 import { isOperationChange } from '../src/domain/changes/prepared.js';
 import { getActionSubject } from '../src/domain/ids.js';
@@ -7,8 +8,9 @@ import { formatJournalKey, type JournalEntry } from '../src/host/journal.js';
 import type { CheckVerdict } from '../src/subject/health-check.js';
 import { checkActionEffect, findAction } from '../src/subject/plan.js';
 import type { QueryActivities, StepReconciliation } from '../workflows/activity-contract.js';
+import { findBatch } from './batches.js';
 import { getCancellationSignal } from './cancellation.js';
-import { checkChangeEffect } from './change-step.js';
+import { checkChangeEffect, checkHostEffect } from './change-step.js';
 import { findJournal } from './host-access.js';
 import { settlePublication } from './publish-step.js';
 import { getCurrentRunId } from './run-id.js';
@@ -27,7 +29,16 @@ export interface SettleDeps {
  */
 export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 'settle'> {
   return {
-    async settle({ ticket, subject, proposal, step, try: attempt, plan, isGivenUp }): Promise<StepReconciliation> {
+    async settle({
+      ticket,
+      subject,
+      proposal,
+      step,
+      try: attempt,
+      plan,
+      followers,
+      isGivenUp,
+    }): Promise<StepReconciliation> {
       const journalMethod = isGivenUp ? 'close' : 'read';
       const subjectContext = getSubjectContext(
         deps.subjectContexts,
@@ -43,7 +54,10 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
         const settled = await settlePublication(subjectContext, plan.publish, { hasStarted: found.entry !== 'none' });
         return { journal: formatJournalKey(key), ...settled };
       }
-      const done = await checkStepEffect(subjectContext, plan, found, typeof attempt === 'string');
+      const batch = findBatch(subjectContext, { plan, followers }, { ...deps, journal: formatJournalKey(key) });
+      const done = batch
+        ? await checkBatchEffect(subjectContext, batch, found)
+        : await checkStepEffect(subjectContext, plan, found, typeof attempt === 'string');
       const { says, isAccepted: _, ...entry } = found;
       return {
         journal: formatJournalKey(key),
@@ -87,6 +101,9 @@ function interpretHttpEntry(entry: HttpEntry): JournalResult {
     says: `the request ended with ${status === null ? failure : `HTTP ${status}`}`,
   };
 }
+
+const checkBatchEffect = async (context: SubjectContext, batch: Batch, found: JournalResult): Promise<CheckVerdict> =>
+  found.entry === 'running' ? verdictFromExit(found) : checkHostEffect(context, batch);
 
 const ACCEPTED: CheckVerdict = { verdict: 'yes', reason: 'the service accepted the call' };
 

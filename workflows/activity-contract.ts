@@ -1,6 +1,7 @@
 import type { AgentReport } from '../src/domain/agents/agent-report.js';
 import type { DeployCriteria, Objective, ObjectiveMeasurement } from '../src/domain/agents/objective.js';
 import type { Approval, ApprovalRequirement, SignaturePurpose, UserMessage } from '../src/domain/approval/approval.js';
+import type { Batched } from '../src/domain/approval/batch.js';
 import type {
   ApprovalFacts,
   ManualStep,
@@ -311,7 +312,7 @@ export interface QueryActivities {
    * was lost. In that case the action's journal entry is closed, so that the action cannot start later if it has not
    * started yet.
    */
-  settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<StepReconciliation>;
+  settle(input: StepRef & Batched & { readonly plan: Step; readonly isGivenUp?: true }): Promise<StepReconciliation>;
 }
 
 export interface FaultQuestion {
@@ -578,9 +579,11 @@ export interface StepRef extends ActionScope {
   readonly step: number;
   /** The attempt number. The attempts to roll the step back are `undo`, `undo2` and so on. */
   readonly try: number | 'undo' | `undo${number}`;
+  /** If an action's next steps run together with this one, their targets. Each counts towards its own rate limit. */
+  readonly nextTargets?: readonly Step['target'][];
 }
 
-export interface ActionInput extends ApprovalRun, StepRef {
+export interface ActionInput extends ApprovalRun, StepRef, Batched {
   readonly agent: string;
   readonly cause: Proposal['cause'];
   readonly plan: Step;

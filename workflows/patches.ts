@@ -16,6 +16,7 @@ import { patched } from '@temporalio/workflow';
  * | `isAtGate` | The result of `gate` | Repair slots |
  * | `isSearchable` | The result of `recall` | Runbooks for later symptoms |
  * | `asksEarly` | The result of `lookAtPicture` | Reasoning before slow queries end |
+ * | `joinsPrevious` | The result of `judge` | Steps that run together |
  * | `needsSymptoms` | The signal `reopened` | Current symptoms for a reset ticket |
  * | `symptoms` | The gate's update `join` | Grouping by the diagnosis |
  * | `facts` | The gate's update `page` | Paging by `decidePage` |

@@ -20,13 +20,16 @@ export interface InspectOptions {
 }
 
 /** Builds the read-only command that reports the host's state before the change. */
-export function buildInspectCall(input: HostChangeInput, { isDeferred, origin = '' }: InspectOptions): ShellCall {
+export const buildInspectCall = (input: HostChangeInput, options: InspectOptions): ShellCall =>
+  buildCall(input, 'inspect', buildScript(...listInspectParts(input, options)));
+
+export function listInspectParts(input: HostChangeInput, { isDeferred, origin = '' }: InspectOptions): ScriptPart[] {
   const parts = [...listParts(input, 'inspect', isDeferred), ...listIdentityParts(input)];
   const { change } = input;
   if (isPathChange(change)) parts.push(buildDescribePart(origin));
   const own = getHostKind(change).inspection?.(change);
   if (own) parts.push(own);
-  return buildCall(input, 'inspect', buildScript(...parts));
+  return parts;
 }
 
 /** Builds the command that saves the prior state and makes the change. */
@@ -44,10 +47,19 @@ export function buildApplyCall(input: HostChangeInput, script?: string): ShellCa
  * @param hasIdentity - False to leave out the variables that identify a file, as version 0.2 did.
  */
 export function splitApplyCommand(input: HostChangeInput, hasIdentity: boolean): { start: string; end: string } {
-  const variables = formatVariables([...listParts(input, 'apply'), ...(hasIdentity ? listIdentityParts(input) : [])]);
-  const { command } = buildApplyCall(input, `${variables}\n\0`);
+  const { command } = buildApplyCall(input, `${formatApplyVariables(input, hasIdentity)}\n\0`);
   const at = command.lastIndexOf('\0');
   return { start: command.slice(0, at), end: command.slice(at + 1) };
+}
+
+export const formatApplyVariables = (input: HostChangeInput, hasIdentity = true): string =>
+  formatVariables([...listParts(input, 'apply'), ...(hasIdentity ? listIdentityParts(input) : [])]);
+
+/** Takes the text after the variables from a change's command, which another release may have built. */
+export function readFixedText(input: HostChangeInput, command: string): string | null {
+  const { start, end } = splitApplyCommand(input, true);
+  if (!command.startsWith(start) || !command.endsWith(end)) return null;
+  return command.slice(start.length, -end.length).replaceAll(`'\\''`, "'");
 }
 
 /** The command reports whether the change is in effect, and cancels its rollback timer if one is running. */
@@ -92,7 +104,7 @@ function listParts(input: HostChangeInput, action: string, isDeferred = false): 
 const listIdentityParts = ({ change, site }: HostChangeInput): readonly ScriptPart[] =>
   isPathChange(change) ? [buildIdentityPart(change, site)] : [];
 
-const formatShell = (input: HostChangeInput): string => (runsAsRoot(input) ? 'sudo -n bash' : 'bash');
+export const formatShell = (input: HostChangeInput): string => (runsAsRoot(input) ? 'sudo -n bash' : 'bash');
 
 const needsSudo = ({ sudo }: ChangeSite, { manager }: ChangedUnit): boolean => sudo && manager !== 'systemd-user';
 

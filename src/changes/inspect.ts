@@ -1,23 +1,31 @@
-import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
+import type { ChangeSite } from '../domain/changes/prepared.js';
+import { type CollectedOutput, explainMissingExitCode, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
 import { CONTENT_KINDS } from '../policy/changes/file-history.js';
 import { buildInspectCall, buildStatusCall, type InspectOptions } from './commands.js';
 import type { HostChangeInput, Inspection } from './kinds/kind.js';
 
-const INSPECT_TIMEOUT_MS = 20_000;
+export const INSPECT_TIMEOUT_MS = 20_000;
 const STATUS_TIMEOUT_MS = 8_000;
-const MAX_OUTPUT_BYTES = 64 * 1024;
+export const MAX_OUTPUT_BYTES = 64 * 1024;
 const MAX_PROBLEM_LENGTH = 600;
 const STATUSES = ['running', 'failing', 'stopped'] as const;
+
+export interface InspectRequest extends InspectOptions {
+  readonly input: HostChangeInput;
+}
 
 /** Reads the state that a change would replace. It changes nothing on the host. */
 export async function inspectChange(
   host: Host,
-  { input, ...options }: { readonly input: HostChangeInput } & InspectOptions,
+  { input, ...options }: InspectRequest,
   signal?: AbortSignal,
 ): Promise<Inspection> {
   const { command } = buildInspectCall(input, options);
-  const { all, first, problem } = await runReport(host, { command, canShareConnection: true }, signal);
+  return toInspection(await runReport(host, { command, canShareConnection: true }, signal));
+}
+
+export function toInspection({ all, first, problem }: ReturnType<typeof parseReport>): Inspection {
   return {
     journal: first('journal'),
     realPath: first('path'),
@@ -46,17 +54,23 @@ export async function inspectChange(
 export type Effect = (typeof EFFECTS)[number] | 'unknown';
 const EFFECTS = ['applied', 'absent', 'partial', 'pending', 'stuck'] as const;
 
+/** Something that `frame.sh` records on a host: one change, or a batch of steps. */
+export interface RecordedChange {
+  readonly site: Pick<ChangeSite, 'host' | 'folder' | 'confirmSeconds'>;
+  readonly statusCommand: string;
+}
+
 /**
  * Asks the host whether a change is in effect. If the change has a rollback timer, the request uses a new connection
  * and also cancels the timer, because a successful login shows that the host is still reachable.
  */
 export async function readEffect(
   host: Host,
-  input: HostChangeInput,
+  input: HostChangeInput | RecordedChange,
   signal?: AbortSignal,
 ): Promise<{ readonly effect: Effect; readonly problem: string | null }> {
   const route = input.site.confirmSeconds ? (host.unshared ?? host) : host;
-  const { command } = buildStatusCall(input);
+  const command = 'change' in input ? buildStatusCall(input).command : input.statusCommand;
   const { first, problem } = await runReport(route, { command, timeoutMs: STATUS_TIMEOUT_MS }, signal);
   return { effect: EFFECTS.find((effect) => effect === first('effect')) ?? 'unknown', problem };
 }
@@ -67,11 +81,11 @@ export async function runReport(
   request: { command: string; timeoutMs?: number; canShareConnection?: boolean },
   signal?: AbortSignal,
 ) {
-  const { outcome, output } = await runAndCollect(
-    host,
-    { timeoutMs: INSPECT_TIMEOUT_MS, maxBytes: MAX_OUTPUT_BYTES, ...request },
-    signal,
-  );
+  const limits = { timeoutMs: INSPECT_TIMEOUT_MS, maxBytes: MAX_OUTPUT_BYTES };
+  return parseReport(await runAndCollect(host, { ...limits, ...request }, signal));
+}
+
+export function parseReport({ outcome, output }: CollectedOutput) {
   const lines = output.trimEnd().split('\n');
   const all = (name: string, separator = '=') =>
     lines.filter((line) => line.startsWith(name + separator)).map((line) => line.slice((name + separator).length));

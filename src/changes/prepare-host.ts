@@ -54,13 +54,15 @@ export interface HostChangeRequest {
   /** Compares the target with its healthy state. If omitted, the healthy state is unknown. */
   readonly getComparison?: () => Promise<HealthyComparison>;
   readonly self: SelfScope;
+  /** Replaces `inspectChange`, if the plan's changes have been inspected together. */
+  readonly inspect?: typeof inspectChange;
   /** Replaces `CONFIRM_SECONDS`. */
   readonly confirmSeconds?: number;
 }
 
-/** Reads the state that the change will replace. A forbidden path is refused before it is read. */
-export async function prepareHostChange(request: HostChangeRequest, signal?: AbortSignal): Promise<Step | Refusal> {
-  const { change, target, host, data, folder, earlier, self } = request;
+/** Says where the change applies, as far as that is known before the host is read. A forbidden path is refused here. */
+export async function draftSite(request: HostChangeRequest): Promise<ChangeSite | Refusal> {
+  const { change, host, data, folder, self } = request;
   const limits = { self, confinedTo: host.control?.confinedTo };
   const unit = findUnit(request, 'unit' in change ? change.unit : undefined);
   const named: ChangeSite = {
@@ -73,12 +75,19 @@ export async function prepareHostChange(request: HostChangeRequest, signal?: Abo
     ...(unit && { unit }),
   };
   const early = checkHostChange(change, named, limits) ?? checkChangeLevel(host, { change, site: named });
-  if (early) return early;
-  const draft = { ...named, ...(await chooseSkipped(request)) };
+  return early ?? { ...named, ...(await chooseSkipped(request)) };
+}
+
+/** Reads the state that the change will replace. A forbidden path is refused before it is read. */
+export async function prepareHostChange(request: HostChangeRequest, signal?: AbortSignal): Promise<Step | Refusal> {
+  const { change, target, host, earlier, self, inspect: read = inspectChange } = request;
+  const limits = { self, confinedTo: host.control?.confinedTo };
+  const draft = await draftSite(request);
+  if ('code' in draft) return draft;
 
   const follows = (site: ChangeSite) => earlier.some((other) => dependsOn({ change, site }, other));
   const inspect = (options: InspectOptions) =>
-    inspectChange(host, { input: { change, site: draft, before: null }, ...options }, signal);
+    read(host, { input: { change, site: draft, before: null }, ...options }, signal);
   let inspection = await inspect({ isDeferred: follows(draft) });
   const denial = inspection.journal ? null : await checkRootShell(host, { change, site: draft }, signal);
   if (denial) return denial;

@@ -2,7 +2,14 @@ import type { Step, StepDraft } from '../domain/approval/proposal.js';
 import { toCanonicalJson } from '../domain/canonical.js';
 import type { Change } from '../domain/changes/change.js';
 import { describeChange } from '../domain/changes/describe.js';
-import { isObjectChange, isPathChange, isServiceChange, type PreparedChange } from '../domain/changes/prepared.js';
+import {
+  type HostChange,
+  isHostChange,
+  isObjectChange,
+  isPathChange,
+  isServiceChange,
+  type PreparedChange,
+} from '../domain/changes/prepared.js';
 import type { Target } from '../domain/ids.js';
 import { maskSecrets } from '../domain/text/clean.js';
 import { MASK } from '../domain/text/redact.js';
@@ -13,11 +20,13 @@ import { findAction, isChangeDraft } from '../subject/plan.js';
 import type { OpenSubject } from '../subject/type.js';
 import { hashText } from '../util/hash-text.js';
 import { findHostData, guardData, type HostData } from './data-dirs.js';
+import { dependsOn } from './dependencies.js';
 import { readComparison, restoresHealthyValue } from './healthy-state.js';
+import { inspectAhead, type PlannedInspection } from './inspect-ahead.js';
 import { ChangeSchema, getServiceKind } from './kinds.js';
 import { buildObjectStep } from './object-step.js';
 import { listPlacements } from './placement.js';
-import { type HostChangeRequest, prepareHostChange } from './prepare-host.js';
+import { draftSite, type HostChangeRequest, prepareHostChange } from './prepare-host.js';
 import { prepareRecreate } from './prepare-recreate.js';
 import { prepareRestore } from './prepare-restore.js';
 import { prepareSignal } from './prepare-signal.js';
@@ -60,13 +69,18 @@ export async function prepareChanges(
 ): Promise<ReadonlyMap<number, Step> | Refusal> {
   const steps = new Map<number, Step>();
   const plans = new Map<string | undefined, ServiceReads>();
+  const readPlan: ReadPlan = async ({ service }, options) => {
+    const own = drafts.filter((one) => one.service === service);
+    const plan = plans.get(service) ?? (await readService(own, options));
+    plans.set(service, plan);
+    return plan;
+  };
+  const inspect = await inspectAhead(await planInspections(drafts, common, readPlan), common.signal);
   for (const [index, draft] of drafts.entries()) {
-    const options = { ...common, open: common.others?.get(draft.service ?? '') ?? common.open };
+    const options = forOwner(common, draft);
     const { subject } = options.open;
     if (!isChangeDraft(subject, draft)) continue;
-    const own = drafts.filter(({ service }) => service === draft.service);
-    const plan = plans.get(draft.service) ?? (await readService(own, options));
-    plans.set(draft.service, plan);
+    const plan = await readPlan(draft, options);
     const { state } = plan;
     const found = draft.kind === 'action' ? findAction(subject, draft.action) : undefined;
     const action = found && 'changes' in found ? found : undefined;
@@ -82,7 +96,7 @@ export async function prepareChanges(
     const earlier = [...steps].flatMap(([at, step]) =>
       !(isServiceChange(change) || isObjectChange(change)) || drafts[at]?.service === draft.service ? step : [],
     );
-    const built = await prepareChange(change, { ...plan, target: node, index, earlier, action }, options);
+    const built = await prepareChange(change, { ...plan, target: node, index, earlier, action, inspect }, options);
     const result = 'code' in built ? built : (checkStep(built, options.secrets) ?? built);
     const owner = draft.service ? ` on ${draft.service}` : '';
     if ('code' in result)
@@ -96,6 +110,40 @@ export async function prepareChanges(
 }
 
 type ServiceReads = Pick<PlanProgress, 'state' | 'dataByHost' | 'comparisons'>;
+
+type ReadPlan = (draft: StepDraft, options: PrepareOptions) => Promise<ServiceReads>;
+
+const forOwner = (common: PrepareOptions, { service = '' }: StepDraft): PrepareOptions => ({
+  ...common,
+  open: common.others?.get(service) ?? common.open,
+});
+
+/** These read something else first, on which their inspection depends. */
+const hasOwnPreparation = (change: HostChange): boolean =>
+  change.kind === 'restore-file' ||
+  change.kind === 'signal-process' ||
+  (change.kind === 'control-unit' && change.recreate !== undefined);
+
+/** Lists the first inspection of each change on a host, up to the first one that is refused without being read. */
+async function planInspections(drafts: readonly StepDraft[], common: PrepareOptions, readPlan: ReadPlan) {
+  const planned: PlannedInspection[] = [];
+  for (const [index, draft] of drafts.entries()) {
+    if (draft.kind !== 'change') continue;
+    const { change, target } = draft;
+    if (!ChangeSchema.safeParse(change).success) break;
+    if (!isHostChange(change) || hasOwnPreparation(change)) continue;
+    const options = forOwner(common, draft);
+    const progress = { ...(await readPlan(draft, options)), target, index, earlier: [] };
+    const request = await buildHostRequest(change, progress, options);
+    if ('code' in request) break;
+    const site = await draftSite(request);
+    if ('code' in site) break;
+    const input = { change, site, before: null };
+    const isDeferred = planned.some((other) => other.input.site.host === site.host && dependsOn(input, other.input));
+    planned.push({ host: request.host, input, isDeferred });
+  }
+  return planned;
+}
 
 async function readService(drafts: readonly StepDraft[], { open, signal }: PrepareOptions): Promise<ServiceReads> {
   const state = await open.observer.observe('vitals', signal);
@@ -143,7 +191,7 @@ export function cacheResponses(observer: Responder): Responder {
   };
 }
 
-interface PlanProgress {
+interface PlanProgress extends Pick<HostChangeRequest, 'inspect'> {
   readonly comparisons: Responder;
   readonly target: Target;
   readonly action?: ChangeAction<unknown>;
@@ -153,11 +201,9 @@ interface PlanProgress {
   readonly dataByHost: Map<string, HostData>;
 }
 
-async function prepareChange(
-  change: Change,
-  { target, index, earlier, state, dataByHost, comparisons, action }: PlanProgress,
-  { open, planId, journalDir, applied = [], appliedBefore = [], self, secrets, signal }: PrepareOptions,
-): Promise<Step | Refusal> {
+async function prepareChange(change: Change, progress: PlanProgress, options: PrepareOptions): Promise<Step | Refusal> {
+  const { target, index, earlier, state, action } = progress;
+  const { open, planId, secrets, signal } = options;
   if (isServiceChange(change)) {
     const [kind, at] = [getServiceKind(change), { ...open, state, target, earlier }];
     const before = (await kind.readBefore?.(change, at, signal)) ?? { value: null };
@@ -176,6 +222,29 @@ async function prepareChange(
     if (!prepared) return forbid(`${open.subject.name} declares no Kubernetes workload that uses ${change.object}`);
     return 'code' in prepared ? prepared : buildObjectStep(prepared, prepared.object, target);
   }
+  const request = await buildHostRequest(change, progress, options);
+  if ('code' in request) return request;
+  const recreation = change.kind === 'control-unit' ? change.recreate : undefined;
+  if (recreation) return prepareRecreate(recreation, { ...request, planRestoration: open.planRestoration }, signal);
+  if (change.kind === 'restore-file')
+    return prepareRestore(
+      change.path,
+      { ...request, planRestoration: open.planRestoration, isNamed: action !== undefined },
+      signal,
+    );
+  if (change.kind !== 'signal-process') {
+    const step = await prepareHostChange(request, signal);
+    return 'code' in step ? step : addValidation(step, { ...open, state });
+  }
+  const known = [...secrets, ...((await open.readSecrets?.(request.host.name)) ?? [])];
+  return prepareSignal(change, { ...request, secrets: known }, signal);
+}
+
+async function buildHostRequest(
+  change: HostChange,
+  { target, index, earlier, state, dataByHost, comparisons, action, inspect }: PlanProgress,
+  { open, planId, journalDir, applied = [], appliedBefore = [], self, signal }: PrepareOptions,
+): Promise<(HostChangeRequest & { readonly nodes: readonly Target[] }) | Refusal> {
   const placements = listPlacements(open, state);
   const host = placements.find(({ node }) => node === target)?.host;
   if (!host) {
@@ -194,11 +263,13 @@ async function prepareChange(
   const id = hashText(`${planId} ${index}`);
   const listOnHost = (changes: readonly (PreparedChange | undefined)[]) =>
     changes.flatMap((one) => (one && getHostInput(one)) ?? []).filter(({ site }) => site.host === host.name);
-  const request: HostChangeRequest = {
+  return {
     change,
     target,
     host,
     self,
+    inspect,
+    nodes: here.map(({ node }) => node),
     units: new Map(here.flatMap(({ node, unit }) => (unit === undefined ? [] : [[node, unit]]))),
     data: { ...data, hasUnknownData: data.hasUnknownData && !action?.rulesOutData },
     folder: `${host.journalDir ?? journalDir}/changes/${id}`,
@@ -207,19 +278,6 @@ async function prepareChange(
     appliedBefore: listOnHost(appliedBefore),
     getComparison: () => readComparison(comparisons, target, signal),
   };
-  if (recreation) return prepareRecreate(recreation, { ...request, planRestoration: open.planRestoration }, signal);
-  if (change.kind === 'restore-file')
-    return prepareRestore(
-      change.path,
-      { ...request, planRestoration: open.planRestoration, isNamed: action !== undefined },
-      signal,
-    );
-  if (change.kind !== 'signal-process') {
-    const step = await prepareHostChange(request, signal);
-    return 'code' in step ? step : addValidation(step, { ...open, state });
-  }
-  const known = [...secrets, ...((await open.readSecrets?.(host.name)) ?? [])];
-  return prepareSignal(change, { ...request, nodes: here.map(({ node }) => node), secrets: known }, signal);
 }
 
 /**

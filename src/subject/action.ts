@@ -47,6 +47,11 @@ export interface Action<P> {
   readonly capacity?: Capacity;
   /** Set if the precondition holds only for something that is measured to block traffic, and the call deletes it. */
   readonly removesBlock?: true;
+  /**
+   * Checks whether the step on `target` stays right, with its rollback, once the step on `previous` has run. Such steps
+   * on one host run as one command. Define it only if a call that fails has changed nothing.
+   */
+  canFollow?(state: P, previous: Target, target: Target): boolean;
   /** Set if the action reads only the facts in a `DecisionScope`, so that its policy decision waits for no others. */
   readonly readsOnlyMembers?: true;
   /** Set if the action runs on a node's host, so that it is not offered for a service that has only pods. */

@@ -42,7 +42,11 @@ export function liftContribution<Whole, Part>(
   });
   const liftAction = ({ playbookStep: _, ...action }: NamedAction<Part>): NamedAction<Whole> => {
     const precondition = lift(action.precondition);
-    const guards = { precondition, requiresApproval: action.requiresApproval && lift(action.requiresApproval) };
+    const guards = {
+      precondition,
+      requiresApproval: action.requiresApproval && lift(action.requiresApproval),
+      canFollow: action.canFollow && lift(action.canFollow),
+    };
     const liftBuilder =
       <R>(build: (target: Target, part: Part) => R) =>
       (target: Target, whole: Whole) =>

@@ -146,9 +146,9 @@ export function createChangeRunner(
         ...part,
       }),
     );
-  const settle = (plan: PolicyEvaluation, index = 0, step: Step = plan.proposal.steps[index]) =>
+  const settle = (plan: PolicyEvaluation, index = 0, step: Step = plan.proposal.steps[index], part = {}) =>
     inActivity(() =>
-      createSettleActivities(deps).settle({ ...getRef(plan, index, isUndo(plan, index, step)), plan: step }),
+      createSettleActivities(deps).settle({ ...getRef(plan, index, isUndo(plan, index, step)), plan: step, ...part }),
     );
 
   /** Rolls one step back. Returns `null` if there is nothing to roll back. */

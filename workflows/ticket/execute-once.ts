@@ -1,4 +1,5 @@
 import { ActivityFailure, CancellationScope, isCancellation, sleep } from '@temporalio/workflow';
+import { type Batched, describeBatch, getBatchTimeoutMs } from '../../src/domain/approval/batch.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import { describeStep } from '../../src/domain/changes/describe-step.js';
 import type { Lease } from '../../src/domain/dispatch/dispatcher.js';
@@ -27,7 +28,7 @@ export type StepResult =
   | { readonly kind: 'uncertain'; readonly reason: string }
   | { readonly kind: 'shut'; readonly reason: string };
 
-export interface StepContext {
+export interface StepContext extends Batched {
   readonly permit: StepAuthorization;
   readonly ref: StepRef;
   readonly step: Step;
@@ -42,21 +43,28 @@ export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Le
   const outcome = await executeStep(run, at, lease);
   if (!outcome) return reconcileStep(run, at);
   const result = handleOutcome(run, at, outcome);
-  return result.kind === 'not-run' && at.step.change?.site && mustKnowEffect(at)
+  return result.kind === 'not-run' && (at.step.change?.site || at.followers) && mustKnowEffect(at)
     ? checkFailedChange(run, at, result.reason)
     : result;
 }
 
 /** Even a partly applied reversible change, such as a file edit, has to be included in a later rollback. */
-const mustKnowEffect = ({ step, undoes }: StepContext): boolean =>
-  step.change !== undefined && !undoes && step.inverse.kind === 'restore' && hasPatch('uncertain-change-is-escalated');
+const mustKnowEffect = ({ step, followers, undoes }: StepContext): boolean =>
+  (step.change ?? followers) !== undefined &&
+  !undoes &&
+  step.inverse.kind === 'restore' &&
+  hasPatch('uncertain-change-is-escalated');
 
 /** A failed change can still be in effect if the step timed out or could not restore the previous state. */
-async function checkFailedChange(run: TicketRun, { ref, step }: StepContext, failure: string): Promise<StepResult> {
+async function checkFailedChange(
+  run: TicketRun,
+  { ref, step, followers }: StepContext,
+  failure: string,
+): Promise<StepResult> {
   const settled = await CancellationScope.nonCancellable(() =>
     catchActivityFailure(
       queryActivities.settle.executeWithOptions({ summary: `check the outcome of: ${escapeMarkdown(step.describe)}` }, [
-        { ...ref, plan: step },
+        { ...ref, plan: step, followers },
       ]),
     ),
   );
@@ -70,14 +78,14 @@ async function checkFailedChange(run: TicketRun, { ref, step }: StepContext, fai
 /** Runs the step's activity. Returns `null` if it is unknown whether or how the step ran. */
 async function executeStep(
   run: TicketRun,
-  { permit, ref, step, undoes, beganWithSymptoms }: StepContext,
+  { permit, ref, step, followers, undoes, beganWithSymptoms }: StepContext,
   lease: Lease,
 ): Promise<ActionOutcome | null> {
   const { proposal, approvalFacts, approvedBy, approvals } = permit;
-  const command = describeStep(step);
+  const command = describeBatch(describeStep(step), followers);
   run.publishStatus(`${undoes ? 'rolling back' : 'running'}: ${command}`);
   try {
-    return await createActionActivities(step.timeoutMs).act.executeWithOptions(
+    return await createActionActivities(getBatchTimeoutMs(step, followers)).act.executeWithOptions(
       { summary: `${undoes ? 'roll back' : 'repair'}: ${formatInlineCode(command)}` },
       [
         {
@@ -85,6 +93,7 @@ async function executeStep(
           agent: run.ticket.agent,
           cause: proposal.cause,
           plan: step,
+          followers,
           lease,
           basis: approvalFacts,
           approvedBy,
@@ -104,9 +113,17 @@ async function executeStep(
 
 type Outcome = Pick<Extract<TimelineEventData, { type: 'acted' }>, 'outcome' | 'exit' | 'journal' | 'reason'>;
 
-function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: StepContext, outcome: Outcome): void {
+function recordOutcome(
+  run: TicketRun,
+  { permit, ref, step, followers = [], undoes }: StepContext,
+  outcome: Outcome,
+): void {
   const stepInfo = { proposal: permit.proposal.number, step: ref.step, command: describeStep(step) };
-  if (!undoes) return run.recordEvent({ type: 'acted', ...stepInfo, ...outcome });
+  if (!undoes) {
+    for (const [at, one] of [step, ...followers].entries())
+      run.recordEvent({ type: 'acted', ...stepInfo, step: ref.step + at, command: describeStep(one), ...outcome });
+    return;
+  }
   const outcomeText = `${outcome.outcome} (${outcome.reason})`;
   run.recordEvent({ type: 'undid', ...stepInfo, outcome: outcomeText, journal: outcome.journal });
 }
@@ -114,12 +131,14 @@ function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: StepContex
 function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome): StepResult {
   const { step, ref } = at;
   const { journal, reason } = outcome;
-  recordOutcome(run, at, {
-    outcome: outcome.outcome,
-    journal,
-    reason,
-    exit: outcome.outcome === 'refused' ? null : outcome.exit,
-  });
+  // The steps of a refused batch are tried again, and get their own outcomes.
+  if (outcome.outcome !== 'refused' || !at.followers)
+    recordOutcome(run, at, {
+      outcome: outcome.outcome,
+      journal,
+      reason,
+      exit: outcome.outcome === 'refused' ? null : outcome.exit,
+    });
   if (outcome.outcome !== 'refused' && outcome.printed) run.storeEvidence('command output', [outcome.printed]);
   switch (outcome.outcome) {
     case 'ok':
@@ -129,7 +148,10 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
       // An ad hoc read-only command is run only for its output, so a non-zero exit status does not fail the step.
       if (step.isCheck && step.action === null) return { kind: 'applied' };
       if (isScripted(step) && !at.undoes) updateProposalRecord(run, { hasFailedScript: true });
-      return { kind: 'not-run', reason: `${step.describe} failed: ${outcome.reason} ${outcome.tail}`.trim() };
+      return {
+        kind: 'not-run',
+        reason: `${describeBatch(step.describe, at.followers)} failed: ${outcome.reason} ${outcome.tail}`.trim(),
+      };
     case 'refused':
       return {
         kind: 'changed',
@@ -147,11 +169,13 @@ const isScripted = ({ change, action, isCheck }: Step): boolean =>
 /** If the plan does not help, what its steps printed may tell the model why. */
 function recordOutput(
   run: TicketRun,
-  { permit, step }: StepContext,
+  { permit, step, followers }: StepContext,
   { reason, tail }: { readonly reason: string; readonly tail: string },
 ): void {
   const { outputs = [] } = run.ticket.proposals.find(({ number }) => number === permit.proposal.number) ?? {};
-  updateProposalRecord(run, { outputs: [...outputs, `${step.describe} -> ${reason}: ${tail || 'no output'}`] });
+  updateProposalRecord(run, {
+    outputs: [...outputs, `${describeBatch(step.describe, followers)} -> ${reason}: ${tail || 'no output'}`],
+  });
 }
 
 /** Polling interval for a command that is still running after its worker was lost. */
@@ -162,7 +186,7 @@ async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResul
   const reason =
     'the Medic worker stopped responding or the step was interrupted: Medic will not repeat the step, and is checking whether it ran and took effect';
   recordOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
-  const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(ref, step));
+  const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(at));
   const done = settled.done === 'yes';
   run.recordEvent({ type: 'settled', journal: settled.journal, done, reason: settled.reason });
   if (done) return { kind: 'applied' };
@@ -180,12 +204,12 @@ async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResul
 const wasCutShort = ({ step, undoes }: StepContext, { exit }: StepReconciliation): boolean =>
   exit === null && !undoes && step.inverse.kind !== 'none' && hasPatch('interrupted-step-is-escalated');
 
-async function pollUntilFinished(ref: StepRef, step: Step): Promise<StepReconciliation> {
-  const until = Date.now() + step.timeoutMs;
+async function pollUntilFinished({ ref, step, followers }: StepContext): Promise<StepReconciliation> {
+  const until = Date.now() + getBatchTimeoutMs(step, followers);
   for (;;) {
     const settled = await queryActivities.settle.executeWithOptions(
       { summary: `check the outcome of: ${escapeMarkdown(step.describe)}` },
-      [{ ...ref, plan: step, isGivenUp: true }],
+      [{ ...ref, plan: step, followers, isGivenUp: true }],
     );
     const waiting = settled.entry === 'running' || (settled.entry === 'finished' && settled.done !== 'yes');
     // Only its worker can record the result of a `publish` command.

@@ -1,4 +1,5 @@
 import { CancellationScope, condition } from '@temporalio/workflow';
+import { getBatchTimeoutMs } from '../../src/domain/approval/batch.js';
 import { getPolicyActionName, type Step } from '../../src/domain/approval/proposal.js';
 import { listOtherServices, listStepNodes, spansServices } from '../../src/domain/approval/services.js';
 import type { Lease } from '../../src/domain/dispatch/dispatcher.js';
@@ -81,7 +82,7 @@ async function askGate(run: TicketRun, at: StepContext, since: Instant) {
     ...ref,
     target: step.target,
     action: undoes ? `undo ${action}` : action,
-    forMs: step.timeoutMs + MARGIN_MS,
+    forMs: getBatchTimeoutMs(step, at.followers) + MARGIN_MS,
     rate: undoes || permit.approvedBy ? null : permit.rate,
     ...describeReach(run, at, steps),
     plan: {

@@ -1,4 +1,5 @@
 import { uuid4 } from '@temporalio/workflow';
+import { describeBatch, listFollowers } from '../../src/domain/approval/batch.js';
 import { proposalId } from '../../src/domain/ids.js';
 import { getRemainingPlan, prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import { formatManualRollback, recordAppliedStep } from '../../src/domain/ticket/undo.js';
@@ -10,7 +11,7 @@ import { releaseTicketLease } from './gate.js';
 import { dropProposal } from './pending.js';
 import { concludeRepairInGit, reportLastStep } from './publish.js';
 import type { StopRequest, TicketRun } from './run.js';
-import { runStep } from './run-step.js';
+import { runBatch } from './run-step.js';
 
 const MAX_REEVALUATIONS = 5;
 
@@ -28,12 +29,16 @@ export async function remediate(run: TicketRun): Promise<void> {
     return escalate(run, overLimit);
   }
   let beganWithSymptoms: boolean | undefined;
+  let done = 0;
   for (const [index, step] of pending.proposal.steps.entries()) {
+    if (index < done) continue;
     if (run.stopRequest?.stopsPlan)
       return stopPlan(run, index, buildStoppedResult(run.stopRequest, index + 1, pending.proposal.steps.length));
     const number = index + 1;
     const earlier = pending.proposal.steps.slice(0, index);
-    const end = await runStep(run, pending, { step, number, earlier, beganWithSymptoms });
+    const followers = listFollowers(pending.proposal.steps, pending.steps ?? [], index);
+    const { end, steps } = await runBatch(run, pending, { step, number, earlier, beganWithSymptoms }, followers);
+    done = index + steps.length;
     beganWithSymptoms ??= run.ticket.violations.length > 0;
     if (end.kind === 'applied' && end.isSkipped) continue;
     if (step.publish && hasPatch('repairs-in-git')) {
@@ -44,9 +49,15 @@ export async function remediate(run: TicketRun): Promise<void> {
       if (hasStarted(run, end)) return concludeRepairInGit(run, pending, { step, number, end });
     }
     if (end.kind !== 'applied' && end.kind !== 'uncertain') return stopPlan(run, index, end);
-    run.updateState(recordAppliedStep(run.ticket, { permit: pending, step, number, at: run.now() }));
+    for (const [at, one] of steps.entries())
+      run.updateState(
+        recordAppliedStep(run.ticket, { permit: pending, step: one, number: number + at, at: run.now() }),
+      );
     if (end.kind === 'uncertain')
-      return escalateUncertainStep(run, `step ${number} (${step.describe}) may be partly in effect: ${end.reason}`);
+      return escalateUncertainStep(
+        run,
+        `${describeBatch(`step ${number} (${step.describe})`, steps.slice(1))} may be partly in effect: ${end.reason}`,
+      );
   }
   await releaseTicketLease(run);
   dropProposal(run, { end: 'ran', note: '' });

@@ -7,7 +7,7 @@ import { executeStepOnce, type StepContext, type StepResult } from './execute-on
 import { acquireLease, releaseTicketLease } from './gate.js';
 import type { TicketRun } from './run.js';
 
-export interface DueStep extends Pick<StepContext, 'step' | 'undoes' | 'beganWithSymptoms'> {
+export interface DueStep extends Pick<StepContext, 'step' | 'followers' | 'undoes' | 'beganWithSymptoms'> {
   /** Position of the step in the plan, starting at 1. */
   readonly number: number;
   /** The plan's earlier steps, which decide whether this one counts as a new action. Omitted for a rollback. */
@@ -32,12 +32,30 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
   }
 }
 
+/**
+ * Runs a step together with its followers. If they cannot all run, nothing has, and the step runs alone. Each then gets
+ * the answer that it would have got by itself, such as being skipped. `end` applies to all of `steps`.
+ */
+export async function runBatch(
+  run: TicketRun,
+  permit: StepAuthorization,
+  due: DueStep,
+  followers: readonly Step[],
+): Promise<{ readonly end: StepResult; readonly steps: readonly Step[] }> {
+  if (followers.length > 0) {
+    const end = await runStep(run, permit, { ...due, followers });
+    if (end.kind !== 'changed' || run.stopRequest) return { end, steps: [due.step, ...followers] };
+    await releaseTicketLease(run, end.unused);
+  }
+  return { end: await runStep(run, permit, due), steps: [due.step] };
+}
+
 async function attemptStep(
   run: TicketRun,
   permit: StepAuthorization,
   due: DueStep & { readonly attempt: number },
 ): Promise<StepResult> {
-  const { step, number, undoes, beganWithSymptoms, earlier = [], attempt } = due;
+  const { step, followers, number, undoes, beganWithSymptoms, earlier = [], attempt } = due;
   const undoAttempt = attempt === 1 ? 'undo' : (`undo${attempt}` as const);
   const ref: StepRef = {
     ticket: run.ticket.id,
@@ -45,8 +63,9 @@ async function attemptStep(
     proposal: permit.proposal.id,
     step: number,
     try: undoes ? undoAttempt : attempt,
+    ...(followers && step.action !== null && { nextTargets: followers.map(({ target }) => target) }),
   };
-  const at: StepContext = { permit, ref, step, undoes, beganWithSymptoms };
+  const at: StepContext = { permit, ref, step, followers, undoes, beganWithSymptoms };
   const gate = await acquireLease(run, at);
   if ('kind' in gate) return gate;
   const { firstActAt, lastActAt, spent } = run.ticket;
@@ -61,7 +80,7 @@ async function attemptStep(
       lastActAt: run.now(),
       spent: { ...spent, acts: spent.acts + Number(!isTypedRollback && isNewAction(run, step, earlier)) },
     });
-  run.startedSteps.push({ at: run.now(), call: step.call });
+  for (const { call } of [step, ...(followers ?? [])]) run.startedSteps.push({ at: run.now(), call });
   run.isActing = true;
   try {
     const end = await executeStepOnce(run, at, gate);

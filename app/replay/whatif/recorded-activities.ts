@@ -30,8 +30,10 @@ export type ExecutedCalls = string;
 export const NO_EXECUTED_CALLS: ExecutedCalls = '';
 
 /** Actions with an unknown outcome are included too, because they may have run. */
-export const appendExecutedCall = (world: ExecutedCalls, { plan }: Pick<ActionInput, 'plan'>): ExecutedCalls =>
-  `${world}\n${serializeCall(plan.call)}`;
+export const appendExecutedCall = (
+  world: ExecutedCalls,
+  { plan, followers = [] }: Pick<ActionInput, 'plan' | 'followers'>,
+): ExecutedCalls => [world, ...[plan, ...followers].map(({ call }) => serializeCall(call))].join('\n');
 
 /** Returns the activity's result, or `undefined` if it failed or did not finish. */
 export const getActivityResult = <T>({ outcome }: Pick<RecordedActivity, 'outcome'>): T | undefined =>

@@ -3,7 +3,7 @@ import { describeUnreadableLog } from '../../../src/domain/change-log/ticket-cha
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { EMPTY_KNOWLEDGE } from '../../../src/domain/diagnosis/memory.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import { type Call, describeCall, isSameQuery, serializeCall } from '../../../src/domain/diagnosis/query.js';
+import { type Call, describeCall, isSameQuery } from '../../../src/domain/diagnosis/query.js';
 import type { LeaseRequest, LeaseResponse } from '../../../src/domain/dispatch/lease.js';
 import { type EvidenceId, instant } from '../../../src/domain/ids.js';
 import { fromStoredInput } from '../../../src/domain/stored-keys.js';
@@ -353,7 +353,7 @@ function isSameRequest(name: string, now: unknown, then: unknown): boolean {
     case 'checkProbe':
       return toCanonicalJson(now) === toCanonicalJson(then);
     case 'act':
-      return serializeCall((now as ActionInput).plan.call) === serializeCall((then as ActionInput).plan.call);
+      return appendExecutedCall('', now as ActionInput) === appendExecutedCall('', then as ActionInput);
     default:
       return true;
   }

@@ -75,7 +75,12 @@ export const getLastReasonerName = (recording: Recording): string | null =>
 export const listExecutedActions = ({ facts }: Recording): ActionRecord[] =>
   facts
     .filter((fact) => fact.name === 'act' && hasRun(fact))
-    .map(({ input, askedAt, id, run }) => {
-      const { plan } = input as ActionInput;
-      return { key: `${run}.${id}`, action: plan.action ?? 'call', target: plan.target, at: instant(askedAt) };
+    .flatMap(({ input, askedAt, id, run }) => {
+      const { plan, followers = [] } = input as ActionInput;
+      return [plan, ...followers].map(({ action, target }) => ({
+        key: `${run}.${id}`,
+        action: action ?? 'call',
+        target,
+        at: instant(askedAt),
+      }));
     });

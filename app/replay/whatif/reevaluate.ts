@@ -133,6 +133,7 @@ async function runPolicyActivity(
     secrets: [],
     journalDir: '',
     prepareChanges: async () => new Map(recorded?.proposal.steps.entries()),
+    findBatches: () => recorded?.steps?.map(({ joinsPrevious }) => joinsPrevious === true) ?? [],
     onlyRestoresHealthyValues: async () => recorded?.upstream?.length === 0,
     decideOnFreshState: (_context, _clock, decide) => decide({ clusterState, at: observedAt }),
     onPolicyDecision: () => {},

@@ -10,12 +10,10 @@ export interface ScriptPart {
 
 /** The script needs bash 4.2 or later. Its argument selects the operation to run. */
 export const buildScript = (...parts: readonly ScriptPart[]): string =>
-  [
-    formatVariables(parts),
-    readScripts('defaults.sh'),
-    ...parts.map(({ functions }) => functions),
-    readScripts('frame.sh'),
-  ].join('\n');
+  `${formatVariables(parts)}\n${buildFixedText(parts)}`;
+
+export const buildFixedText = (parts: readonly ScriptPart[]): string =>
+  [readScripts('defaults.sh'), ...parts.map(({ functions }) => functions), readScripts('frame.sh')].join('\n');
 
 export const formatVariables = (parts: readonly ScriptPart[]): string =>
   parts.flatMap(({ variables }) => Object.entries(variables).map(formatVariable)).join('\n');

@@ -32,8 +32,9 @@ export type SmallerStep =
 interface EvaluatedStep {
   readonly stops?: readonly Target[];
   readonly disruption?: Disruption;
+  readonly joinsPrevious?: true;
 }
 
 /** Leaves only what an approval request is bound to. */
 export const omitDisruptions = (steps: readonly EvaluatedStep[] = []): readonly EvaluatedStep[] =>
-  steps.map(({ disruption: _, ...decision }) => decision);
+  steps.map(({ disruption: _, joinsPrevious: _joins, ...decision }) => decision);

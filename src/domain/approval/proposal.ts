@@ -167,6 +167,8 @@ export interface StepPolicyDecision {
   readonly stops?: readonly Target[];
   /** Set if a person may be asked to approve the plan. */
   readonly disruption?: Disruption;
+  /** Set if the step runs in one command with the step before it. Plans of version 0.5 and earlier lack it. */
+  readonly joinsPrevious?: true;
   /** Dry-run output showing what the step would change. Omitted if the step has no dry run. */
   readonly trial?: readonly string[];
 }

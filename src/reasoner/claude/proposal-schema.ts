@@ -48,11 +48,18 @@ export function buildProposalSchema(catalogue: Catalogue) {
     effect: Line.default('').meta({ deprecated: true }),
     risk: RiskText,
     runbook: Runbook,
-    steps: z.array(buildStepSchema(catalogue).transform(toStepDraft)).min(1).max(MAX_PLAN_STEPS),
+    steps: z
+      .array(buildStepSchema(catalogue).transform(expandStep))
+      .min(1)
+      .max(MAX_PLAN_STEPS)
+      .transform((steps) => steps.flat().map(toStepDraft))
+      .refine((steps) => steps.length <= MAX_PLAN_STEPS, `at most ${MAX_PLAN_STEPS} steps, counting each item of also`),
   });
 }
 
 const Commit = z.string().regex(/^[0-9a-f]{7,64}$/);
+
+const Also = z.array(ExactText).optional();
 
 function buildStepSchema(catalogue: Catalogue) {
   const { actions, hosts } = catalogue;
@@ -66,6 +73,7 @@ function buildStepSchema(catalogue: Catalogue) {
     target: Target,
     describe: Line.optional().meta({ deprecated: true }),
     change: ChangeSchema.meta({ title: 'a described change' }),
+    also: Also.meta({ title: '[more entries or paths to change alike]' }),
   });
   const Command = z.strictObject({
     kind: z.literal('call'),
@@ -85,6 +93,7 @@ function buildStepSchema(catalogue: Catalogue) {
     ).meta({ title: 'a listed name', description: '' }),
     // After the node, it may have a whole firewall rule or a path.
     target: ExactText,
+    also: Also.meta({ title: '[more targets]' }),
   });
   const Patch = z
     .strictObject({
@@ -103,7 +112,26 @@ function buildStepSchema(catalogue: Catalogue) {
   ]);
 }
 
-function toStepDraft(step: z.output<ReturnType<typeof buildStepSchema>>): StepDraft {
+type WrittenStep = z.output<ReturnType<typeof buildStepSchema>>;
+
+/** Each item of `also` becomes a step of its own, which is validated and decided like any other. */
+function expandStep(written: WrittenStep, context: z.RefinementCtx): WrittenStep[] {
+  if (written.kind !== 'action' && written.kind !== 'change') return [written];
+  const { also = [], ...step } = written;
+  if (step.kind === 'action') return [step, ...also.map((target) => ({ ...step, target }))];
+  const field = ['entry', 'path'].find((name) => name in step.change);
+  const more = also.flatMap((value, at) => {
+    const parsed = field ? ChangeSchema.safeParse({ ...step.change, [field]: value }) : undefined;
+    if (parsed?.success) return { ...step, change: parsed.data };
+    const message =
+      parsed?.error.issues[0]?.message ?? `${step.change.kind} has no entry or path: write separate steps`;
+    context.addIssue({ code: 'custom', path: ['also', at], message });
+    return [];
+  });
+  return [step, ...more];
+}
+
+function toStepDraft(step: WrittenStep): StepDraft {
   switch (step.kind) {
     case 'action':
       return step;

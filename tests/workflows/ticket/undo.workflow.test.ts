@@ -171,6 +171,54 @@ describe('a multi-step plan that made things worse', () => {
     expect(why).toContain('undone');
   });
 
+  describe('whose last three steps run together', () => {
+    const lose = () => Promise.reject(ApplicationFailure.nonRetryable('the worker was lost'));
+    const answer = (outcome: string) => async () => ({
+      outcome,
+      exit: 1,
+      journal: 'j',
+      reason: outcome,
+      tail: '',
+      changes: [],
+    });
+    const UNDONE = '4.undo 3.undo 2.undo 1.undo';
+
+    it.each([
+      ['succeed', answer('ok'), {}, `1.1 2.1+2 ${UNDONE}`, 'undone'],
+      ['are refused together', answer('refused'), {}, `1.1 2.1+2 2.1 3.1+1 3.1 4.1 ${UNDONE}`, 'undone'],
+      ['fail, and the host takes them back', answer('failed'), { done: 'no' }, '1.1 2.1+2 1.undo', 'undone'],
+      ['outlive their worker', lose, { done: 'yes' }, `1.1 2.1+2 ${UNDONE}`, 'undone'],
+      [
+        'are killed half-way',
+        answer('failed'),
+        { done: 'unknown' },
+        '1.1 2.1+2',
+        'lab$ back 4; lab$ back 3; lab$ back 2; lab$ back 1',
+      ],
+    ])('accounts for each if they %s', async (...[, runTogether, settled, expected, told]) => {
+      const ran: string[] = [];
+      const activities = createPlanActivities([1, 2, 3, 4].map(restore));
+      const { judge, act, settle } = activities;
+      activities.judge = async (input) => {
+        const evaluation = await judge(input);
+        const alone = { commands: [], ruling: evaluation.ruling };
+        const joined = { ...alone, joinsPrevious: true };
+        return { ...evaluation, steps: [alone, alone, joined, joined] };
+      };
+      activities.act = (input) => {
+        ran.push(`${input.step}.${input.try}${input.followers ? `+${input.followers.length}` : ''}`);
+        return input.followers ? runTogether() : act(input);
+      };
+      activities.settle = async (input) => ({
+        ...(await settle(input)),
+        ...(input.followers && { entry: 'finished', ...settled }),
+      });
+      const { brief } = await runToEnd(activities);
+      expect(ran.join(' ')).toBe(expected);
+      expect(brief).toContain(told);
+    });
+  });
+
   it('is rolled back as far as the first irreversible step, and the rest is escalated', async () => {
     const ran: string[] = [];
     const { brief, moves: why } = await runToEnd(createPlanActivities([restore(1), final, restore(3)], ran));

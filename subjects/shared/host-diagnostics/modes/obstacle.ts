@@ -200,6 +200,12 @@ export function defineRemoval(kind: ObstacleKind): Action<HostsState> {
     cures: [kind.id],
     removesBlock: true,
     needsHost: true,
+    // In any other order, a deletion would move the position to which the next one's rollback returns it.
+    canFollow(state, previous, target) {
+      const names = search(state, target).obstacles.map(({ name }) => name);
+      const at = names.indexOf(getTargetItem(previous));
+      return at >= 0 && at < names.indexOf(getTargetItem(target));
+    },
     precondition(state, target) {
       const found = find(state, target);
       if (found?.removal === null) return no(explainNoRemoval(kind, found));
