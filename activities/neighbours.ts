@@ -1,4 +1,5 @@
-import { type Call, ESTATE_API, type HttpCall, QUERIES_API } from '../src/domain/diagnosis/query.js';
+import { assessWatched } from '../src/checks/watched.js';
+import { ESTATE_API, getDescribedService, type HttpCall, QUERIES_API } from '../src/domain/diagnosis/query.js';
 import { instant, type TicketId } from '../src/domain/ids.js';
 import { formatFirst } from '../src/domain/render/format-values.js';
 import type { HostSettings } from '../src/host/settings.js';
@@ -7,7 +8,7 @@ import { getActionUsage } from '../src/subject/action.js';
 import { type HttpResult, noResponse } from '../src/subject/observer.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listVisibleServices, SEARCH_ADVICE } from './estate.js';
-import { listUnknownChecks, listViolations } from './health.js';
+import { listTicketingChecks, listViolations } from './health.js';
 import { listPlaces, listResidents, surveyHosts } from './host-sight.js';
 import type { SubjectContext, SubjectContexts } from './subject-context.js';
 
@@ -16,6 +17,8 @@ export interface NeighbourDeps {
   readonly now: () => number;
   /** From the monitor's latest sample. Without it, health is unknown until a service is described. */
   readonly getHealth?: (service: string) => 'healthy' | 'failing' | 'unknown';
+  /** The checks that fail in that sample. */
+  readonly listFailingChecks?: (service: string) => readonly string[];
   readonly listOpenTickets?: (service: string) => Promise<readonly { readonly ticket: TicketId }[]>;
 }
 
@@ -24,14 +27,18 @@ const MAX_HOSTS_PER_LINE = 4;
 const MAX_QUERIES_PER_LINE = 10;
 const MAX_NAMES = 30;
 
+/** Some sources are polled only every few minutes. */
+const HEALTH_TEXTS = {
+  healthy: 'no check failed when last polled',
+  failing: 'checks FAILED when last polled',
+  unknown: 'health unknown',
+};
+
 export const formatNames = (names: readonly string[], max = MAX_NAMES): string => formatFirst(names, max) || 'none';
 
 const formatHost = ({ name, address }: HostSettings): string => (name === address ? name : `${name} (${address})`);
 
 export const hasNeighbours = ({ subject }: SubjectContext): boolean => subject.tools?.includes(ESTATE_API) === true;
-
-export const getDescribedService = (call: Call): string | undefined =>
-  call.kind === 'http' && call.api === ESTATE_API ? /^\/services\/([^/?]+)\/?$/.exec(call.path)?.[1] : undefined;
 
 export const listApis = ({ subject }: SubjectContext): string[] =>
   [...new Set([...subject.httpClassifiers.map(({ api }) => api), ...(subject.tools ?? [])])].filter(
@@ -66,7 +73,7 @@ export async function listNeighbours(deps: NeighbourDeps, own: SubjectContext, m
     const facts = [
       relations.join(', ') || 'no known relation',
       hosts.length > 0 && `on ${formatNames(shown, MAX_HOSTS_PER_LINE)}`,
-      { healthy: 'checks pass', failing: 'checks FAIL', unknown: 'health unknown' }[health],
+      HEALTH_TEXTS[health],
       tickets.length > 0 && `open ticket ${formatNames(tickets, MAX_HOSTS_PER_LINE)}`,
       queries.length > 0 && `API ${QUERIES_API} has ${formatNames(queries, MAX_QUERIES_PER_LINE)}`,
     ];
@@ -131,7 +138,7 @@ function sharesProject(own: SubjectContext, other: SubjectContext): boolean {
 async function describeService(deps: NeighbourDeps, own: SubjectContext, other: SubjectContext): Promise<string[]> {
   const { subject, observer, hosts } = other;
   const state = await observer.observe('placement', getCancellationSignal());
-  const failing = listViolations(subject, state, instant(deps.now()));
+  const tickets = ((await deps.listOpenTickets?.(subject.name)) ?? []).map(({ ticket }) => ticket);
   const nodes = (subject.nodes?.(state) ?? []).map(({ name, role }) => `${name} (${role})`);
   const actions = [
     ...(subject.playbooks ?? []),
@@ -142,8 +149,8 @@ async function describeService(deps: NeighbourDeps, own: SubjectContext, other: 
   const known = new Set(removeMarkers(own.subject.promptContext).split('\n\n'));
   return [
     `${subject.name}: ${subject.summary(state).join('\n')}`,
-    `Failing checks: ${formatNames(failing.map(({ invariant, message }) => `${invariant} (${message})`))}`,
-    `Checks without a result: ${formatNames(listUnknownChecks(subject, state))}`,
+    ...describeChecks(deps, other, state),
+    ...(tickets.length > 0 ? [`Open tickets: ${formatNames(tickets)}`] : []),
     `Nodes: ${formatNames(nodes)}`,
     `Hosts: ${formatNames([...hosts.keys()])}`,
     `APIs: ${formatNames(listApis(other))}`,
@@ -155,4 +162,20 @@ async function describeService(deps: NeighbourDeps, own: SubjectContext, other: 
         known.has(text) ? `As for ${own.subject.name}: ${text.slice(0, 60).replace(/\s\S*$/, '')} ...` : text,
       ),
   ];
+}
+
+/** One reading cannot fail a check that needs time, which the service's monitor, perhaps on another worker, has had. */
+function describeChecks(deps: NeighbourDeps, { subject }: SubjectContext, state: unknown): string[] {
+  const found = listViolations(subject, state, instant(deps.now()));
+  const unread = assessWatched(subject.checks, state).unchecked.map(({ check }) => check);
+  const pending = listTicketingChecks(subject).flatMap(({ name, check }) => (check(state).pending?.length ? name : []));
+  const polled = (deps.listFailingChecks?.(subject.name) ?? []).filter(
+    (name) => unread.includes(name) && !pending.includes(name) && !found.some(({ invariant }) => invariant === name),
+  );
+  const failing = [
+    ...found.map(({ invariant, message }) => `${invariant} (${message})`),
+    ...pending.map((name) => `${name} (pending: its condition is true in this reading)`),
+    ...polled.map((name) => `${name} (when last polled; this reading has no result)`),
+  ];
+  return [`Failing checks: ${formatNames(failing)}`, `Checks without a result: ${formatNames(unread)}`];
 }

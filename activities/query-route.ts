@@ -1,12 +1,18 @@
 import { notAvailable, type QueryFailure } from '../src/domain/diagnosis/evidence.js';
-import { type Call, ESTATE_API, type HttpCall, type ShellCall } from '../src/domain/diagnosis/query.js';
+import {
+  type Call,
+  ESTATE_API,
+  getDescribedService,
+  type HttpCall,
+  type ShellCall,
+} from '../src/domain/diagnosis/query.js';
 import { DIFF_API } from '../src/domain/drift/comparison.js';
 import { parseDiffPath } from '../src/drift/diff-api.js';
 import { classify, parseCommand } from '../src/policy/classify.js';
 import { redirectKubectl } from '../src/policy/kubectl.js';
 import { explainUnknownService, findVisibleService, listVisibleServices, SEARCH_ADVICE } from './estate.js';
 import { listPlaces, listResidents, omitHiddenToolHosts, type Resident, surveyHosts } from './host-sight.js';
-import { formatNames, getDescribedService, hasNeighbours, listApis } from './neighbours.js';
+import { formatNames, hasNeighbours, listApis } from './neighbours.js';
 import { getClassifierRules, getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface RouteDeps {

@@ -357,6 +357,7 @@ export interface TicketStatus {
   readonly isErrand?: true;
   /** Set if the ticket is a question to `medic investigate` that a model has answered. */
   readonly isAnswered?: true;
+  readonly isLeftStopped?: true;
 }
 
 /** One row of `medic tickets`, stored in the workflow's `row` memo. */
@@ -372,6 +373,7 @@ export interface TicketRow
     | 'current'
     | 'headline'
     | 'restoredAt'
+    | 'isLeftStopped'
     | 'gitWait'
     | 'effectOf'
     | 'effects'

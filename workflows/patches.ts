@@ -91,6 +91,7 @@ const SECOND_BASELINE = [
 const THIRD_BASELINE = [
   'alerts-are-awaited-quietly',
   'alerts-are-read-before-closing',
+  'alerts-get-one-poll',
   'failures-lead-with-the-symptom',
   'gate-retries-slow-down',
   'only-changed-attributes',

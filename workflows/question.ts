@@ -3,6 +3,7 @@ import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import { MAX_QUESTION_TURNS, pursueQuestion, type QuestionProgress } from '../src/domain/diagnosis/question-loop.js';
 import type { ReasonerInput } from '../src/domain/diagnosis/reasoner-input.js';
 import { instant } from '../src/domain/ids.js';
+import { isAlert, keepStarts } from '../src/domain/monitor/violation.js';
 import { toStoredInput } from '../src/domain/stored-keys.js';
 import { toAnswer } from '../src/domain/ticket/follow-up.js';
 import { type AskedQuestion, getReadId, toFailedAnswer } from '../src/domain/ticket/question.js';
@@ -44,7 +45,7 @@ async function findAnswer(asked: AskedQuestion, progress: QuestionProgress) {
     ...input,
     turn,
     at: instant(Date.now()),
-    violations: [...state.broken, ...input.violations],
+    violations: [...keepStarts(state.broken, input.violations), ...input.violations.filter(isAlert)],
     picture: { evidence: state.evidence.id, lines: state.lines },
     expected: state.expected,
     neighbours: state.neighbours,

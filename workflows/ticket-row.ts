@@ -22,6 +22,7 @@ export function buildTicketRow(ticket: Ticket): TicketRow {
     taken: taken && { by: taken.by },
     ...(proof?.blockedBy && { proof: { blockedBy: proof.blockedBy } }),
     ...(restoredAt && { restoredAt }),
+    ...(ticket.isLeftStopped && { isLeftStopped: true }),
     ...(gitWait && { gitWait: { awaits: gitWait.awaits } }),
     ...getIncidentFields(ticket),
     ...getBlameField(ticket),

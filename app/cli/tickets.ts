@@ -111,7 +111,7 @@ export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Ta
   heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (CONFIDENCE)', 'AGE', 'WAITING FOR'],
   rows: tickets.map((t) => [
     t.ticket,
-    t.isAnswered ? 'answered' : t.phase,
+    t.isAnswered ? 'answered' : t.isLeftStopped ? describeStatus(t) : t.phase,
     t.current ?? t.symptom,
     t.belief ? `${t.belief.cause} (${t.belief.confidence.toFixed(2)})` : '-',
     formatAge(now - Date.parse(t.openedAt)),

@@ -14,6 +14,7 @@ export type SummarySource = Pick<
   | 'taken'
   | 'proof'
   | 'restoredAt'
+  | 'isLeftStopped'
   | 'gitWait'
   | 'effectOf'
 >;

@@ -162,6 +162,9 @@ function buildSharedDeps(deps: DiagnosisDeps) {
       safety?.findQueryRefusal(context.subject.name, call) ?? checkReadOnly(context, call),
     onQuery: () => metrics?.recordQuery(),
     getHealth: health && ((service) => health.latest.describe(service, now()).state),
+    listFailingChecks: (service) =>
+      health?.latest.inspect(service, now())?.checks.flatMap(({ name, state }) => (state === 'failing' ? name : [])) ??
+      [],
     listOpenTickets: cacheBriefly((service: string) => dispatcher.listOpenTickets(service), NEIGHBOUR_CACHE_MS, now),
   };
   return { policyDeps, queryDeps, journalDir: join(settings.home, 'journal') };

@@ -4,7 +4,7 @@ import type { NodeLayout, ServiceLayout } from './state.js';
 
 const BACKGROUND = `Medic watches each node's process, port and checks, but does not know this software: use what you know, and confirm it with queries. A frozen process keeps its port open. curl may read /health, /metrics and /status on a node's port.
 <!-- units -->
-Start a node that died, resume a frozen one, and leave one that was stopped by request. A start or resume is refused while another node may have taken over: then report what you saw.
+Start a node that died, and resume a frozen one. A start or resume is refused while another node may have taken over: then report what you saw.
 <!-- end -->`;
 
 const MAX_LISTED_NODES = 20;

@@ -4,7 +4,6 @@ PD lags: a dead store is Up at first, Disconnected after two missed heartbeats, 
 - Refused, with an unrequested exit: dead. Read its last errors.
 - Accepted but silent: frozen or starved.
 - Responding, but Disconnected: its link to PD is down, its heartbeats are too rare, or PD is failing or has a stale address for it.
-- Stopped on request: leave it, and say who would know why.
 
 The target of pd-quorum-lost and pd-stale is pd. Pending peers after a loss, and leaders that return slowly, are normal.
 <!-- units -->

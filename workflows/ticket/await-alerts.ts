@@ -82,10 +82,8 @@ export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<Ver
 
   const leftMs = getWaitLeftMs(run);
   if (leftMs > 0 && !isOver()) {
-    const text = describeWait(run);
-    run.publishStatus(text);
-    await notify(run, REPAIRED_NOT_VERIFIED, { kind: 'filed', text });
-    const hasRecovered = await watchAlerts(run, { leftMs, isOver, takeSample });
+    run.publishStatus(describeWait(run));
+    const hasRecovered = await announceAndWatch(run, { leftMs, isOver, takeSample });
     run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
     if (hasRecovered && !isOver()) return;
   }
@@ -120,10 +118,25 @@ interface AlertWait {
   readonly takeSample?: () => Promise<VerificationSample>;
 }
 
+/** An alert usually resolves moments after its repair, so people hear of the wait only if it outlasts one poll. */
+async function announceAndWatch(run: TicketRun, wait: AlertWait): Promise<boolean> {
+  const { isOver, takeSample } = wait;
+  const firstPollMs = hasPatch('alerts-get-one-poll') ? Math.min(wait.leftMs, getPollMs(run)) : 0;
+  if (firstPollMs > 0) {
+    await condition(isOver, firstPollMs, { summary: 'waiting for the alerts to resolve' });
+    if (!isOver() && takeSample && showsAllOver(await takeSample(), listUnclearedAlerts(run.ticket))) return true;
+    if (isOver()) return false;
+  }
+  await notify(run, REPAIRED_NOT_VERIFIED, { kind: 'filed', text: describeWait(run) });
+  return watchAlerts(run, { ...wait, leftMs: wait.leftMs - firstPollMs });
+}
+
+const getPollMs = (run: TicketRun): number => POLL_SAMPLES * run.times.proof.sampleMs;
+
 /** Returns true if the wait ended because the alerts' expressions no longer match. */
 async function watchAlerts(run: TicketRun, { leftMs, isOver, takeSample }: AlertWait): Promise<boolean> {
   const isPolling = takeSample || run.ticket.episodes;
-  const everyMs = isPolling ? POLL_SAMPLES * run.times.proof.sampleMs : leftMs;
+  const everyMs = isPolling ? getPollMs(run) : leftMs;
   // Without expressions, time matters only to an alert that may outlast the diagnosed ones.
   const hasReasonToPoll = () => takeSample !== undefined || hasUnseenAlert(run);
   for (let waitMs = leftMs; waitMs > 0; waitMs = getWaitLeftMs(run)) {

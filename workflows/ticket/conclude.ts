@@ -50,6 +50,8 @@ export async function conclude(
   const watched = observation.watched && step.conclusion !== 'duplicate' ? `; ${observation.watched}` : '';
   const why = `${step.why} (checked: ${validation.because}${watched})`;
   run.recordEvent({ type: 'concluded', conclusion: step.conclusion, why, evidence: [...new Set(step.evidence)] });
+  const isLeftStopped = step.conclusion === 'expected' && step.expectation === 'planned-stop';
+  run.updateState({ isLeftStopped: isLeftStopped || undefined });
   if (isMerge) run.updateState({ duplicateOf: step.of });
   run.transition(step.conclusion === 'duplicate' ? 'duplicated' : 'noFault', `${step.conclusion}: ${why}`);
 }

@@ -101,7 +101,7 @@ function explainRecovery({ ticket: { incident, returned } }: TicketRun): string 
   const lead = incident?.lead;
   if (lead?.repair) return `after the repair in ${lead.ticket}: ${lead.repair}`;
   if (lead) return `while it waited for ${lead.ticket}`;
-  return `and Medic took no ${returned ? 'further ' : ''}action`;
+  return `and this ticket ran no ${returned ? 'further ' : ''}repair`;
 }
 
 interface EscalatedWait {

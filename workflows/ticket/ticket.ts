@@ -19,6 +19,7 @@ import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { describeManualFix, findLastHandover, hasRecoveredAfterRepair } from '../../src/domain/ticket/manual-fix.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
 import { isRetryDue } from '../../src/domain/ticket/retry.js';
+import { describeStatus } from '../../src/domain/ticket/status.js';
 import { getTicketTarget, listAllViolations, openTicket } from '../../src/domain/ticket/ticket.js';
 import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import { describeActivityFailure } from '../activity-options.js';
@@ -279,7 +280,8 @@ async function finish(run: TicketRun): Promise<TicketResult> {
   }
   const report = await archiveTicket(run);
   run.recordEvent({ type: 'archived', report });
-  const outcome = ticket.fixedBy ? `${ticket.phase}, ${describeManualFix(ticket.fixedBy)}` : ticket.phase;
+  const status = describeStatus(ticket);
+  const outcome = ticket.fixedBy ? `${status}, ${describeManualFix(ticket.fixedBy)}` : status;
   const text = [outcome, '', ...formatSectionsAsText(buildOverview(run.ticket))].join('\n');
   if (!ticket.agentRun?.askedBy) await notify(run, `announce the outcome: ${ticket.phase}`, { kind: 'closed', text });
   return { ticket: ticket.id, phase: ticket.phase, proof: run.ticket.proof, report };

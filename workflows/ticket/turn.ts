@@ -6,7 +6,7 @@ import { getStuckReason, trackClusterState } from '../../src/domain/diagnosis/pr
 import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { listKnowledgeEvidence, listRunbookQueries } from '../../src/domain/diagnosis/runbook.js';
 import { msBetween } from '../../src/domain/ids.js';
-import { isAlert, withoutDetails } from '../../src/domain/monitor/violation.js';
+import { isAlert, keepStarts, withoutDetails } from '../../src/domain/monitor/violation.js';
 import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { canHintHelp } from '../../src/domain/render/next-commands.js';
 import { formatConclusion } from '../../src/domain/render/workflow-details.js';
@@ -188,9 +188,7 @@ async function callReasoner(
 function buildReasonerInput(run: TicketRun, { observation, others, changeLog }: TurnObservation): ReasonerInput {
   const { ticket } = run;
   const seen = new Map(ticket.violations.map((one) => [one.fingerprint, one]));
-  // A fresh observation has the current values, but does not know when the failure began.
-  for (const one of observation.broken)
-    seen.set(one.fingerprint, { ...one, since: seen.get(one.fingerprint)?.since ?? one.since });
+  for (const one of keepStarts(observation.broken, ticket.violations)) seen.set(one.fingerprint, one);
   const expects = getExpectedCause(ticket);
   const { retry, episodes } = ticket;
   const effects = followsOldRules() ? listWaitingEffects(ticket) : [];

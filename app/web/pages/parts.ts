@@ -20,6 +20,7 @@ const BADGE_COLOURS: Readonly<Record<string, string>> = {
   'needs you': 'warning',
   'repaired, not verified': 'warning',
   'service restored': 'success',
+  'left stopped': 'warning',
   frozen: 'warning',
   'at risk': 'warning',
   'open ticket': 'warning',

@@ -161,7 +161,7 @@ function renderIncident({ structuredSummary: { incident } }: TicketDetail): Html
   return renderCard(
     lead ? html`An effect of ${link(lead)}` : 'Effects',
     html`${path.length > 0 && html`<p class="mb-1"><b>Path:</b> ${path.join(' → ')}</p>`}
-${lead ? html`<p class="mb-0">That ticket investigates and pages for both.</p>` : html`<ul class="plain">${effects.map(({ ticket, text }) => html`<li>${link(ticket)} ${renderProse(text)}</li>`)}</ul>`}`,
+${lead ? html`<p class="mb-0">That ticket has the investigation and any repair.</p>` : html`<ul class="plain">${effects.map(({ ticket, text }) => html`<li>${link(ticket)} ${renderProse(text)}</li>`)}</ul>`}`,
   );
 }
 

@@ -3,8 +3,8 @@ import { formatAge } from '../text/age.js';
 import { parseJsonOrUndefined } from '../text/json.js';
 import { formatSize } from '../text/size.js';
 import { findOnset, listPoints } from './alert-onset.js';
-import type { AlertGraph, AlertReading, AlertUnit } from './evidence.js';
-import type { Call } from './query.js';
+import type { AlertGraph, AlertReading, AlertUnit, Evidence } from './evidence.js';
+import { type Call, isSameQuery } from './query.js';
 
 /** Medic answers this query itself, from several requests to the configured Prometheus. The question follows, as JSON. */
 export const ALERT_QUERY = { kind: 'http', api: 'prometheus', method: 'GET', path: '/alert?of=' } as const;
@@ -38,14 +38,32 @@ export interface AlertCheck {
 export const parseAlertReading = (call: Call | null, body: string): AlertReading | undefined =>
   isAlertQuery(call) ? (parseJsonOrUndefined(body) as AlertReading | undefined) : undefined;
 
+/** Finds the latest reading of an alert. The first query is Medic's own; a model could repeat it with another expression. */
+export function findAlertReading(fingerprint: string, evidence: readonly Evidence[]): Evidence | undefined {
+  const first = evidence.find((one) => one.alert?.fingerprint === fingerprint)?.call;
+  return evidence.findLast((one) => first && one.alert && one.call && isSameQuery(one.call, first));
+}
+
+/** A series that has vanished does not match either, but shows no recovery. */
+const hasStoppedMatching = ({ expression, graph }: Pick<AlertReading, 'expression' | 'graph'>): boolean =>
+  expression?.isTrue === false && typeof graph?.values.at(-1) === 'number';
+
+/** Returns an alert's latest reading if that shows it to be over, and it has not fired again since. */
+export function findEndOfAlert(
+  { fingerprint, since, firedAgainAt = since }: Violation,
+  evidence: readonly Evidence[],
+): Evidence | undefined {
+  const latest = findAlertReading(fingerprint, evidence);
+  return latest?.alert && latest.at >= firedAgainAt && hasStoppedMatching(latest.alert) ? latest : undefined;
+}
+
 /** The first line gives the value. */
 export function describeAlertReading({ expression, graph, related }: AlertReading): string[] {
   const others = related.length > 0 ? [`Also firing: ${related.join(', ')}`] : [];
   if (!expression) return ['no graph, because Prometheus has no matching rule', ...others];
-  const isFalse = !expression.isTrue && typeof graph?.values.at(-1) === 'number';
   return [
     graph
-      ? `${describeGraph(graph)}${isFalse ? '; the expression no longer matches' : ''}`
+      ? `${describeGraph(graph)}${hasStoppedMatching({ expression, graph }) ? '; the expression no longer matches' : ''}`
       : "no graph, because Prometheus has no series with the alert's labels",
     `${expression.from === 'rule' ? 'Rule' : 'From generatorURL'}: ${expression.text}`,
     ...(graph?.term ? [`Graphed: ${graph.of}`] : []),

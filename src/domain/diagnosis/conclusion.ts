@@ -1,5 +1,6 @@
 import { getTicketSubject, type Instant, parseTicketId, type Target, type TicketId } from '../ids.js';
-import type { Violation } from '../monitor/violation.js';
+import { isAlert, type Violation } from '../monitor/violation.js';
+import { describeUnclearedAlerts } from '../ticket/alerts.js';
 import { describeRemoval } from '../ticket/gone-nodes.js';
 import type { Evidence } from './evidence.js';
 import type { Expectation, ExpectationKind } from './expectation.js';
@@ -83,9 +84,13 @@ function validateByKind(step: ConcludeStep, seen: ConclusionContext): Conclusion
   }
 }
 
+const ALERT_LAG = 'a sender reports that some time after the recovery, and the ticket then closes by itself';
+
 function acceptIfHealthy({ broken, unknown }: ConclusionContext, claim: string, advice: string): ConclusionVerdict {
+  const [alerts, failing] = [broken.filter(isAlert), broken.filter((one) => !isAlert(one))];
   const messageParts = [
-    ...(broken.length > 0 ? [joinMessages(broken)] : []),
+    ...(failing.length > 0 ? [joinMessages(failing)] : []),
+    ...(alerts.length > 0 ? [`${describeUnclearedAlerts(alerts)} (${ALERT_LAG})`] : []),
     ...(unknown.length > 0 ? [`${unknown.join(', ')} could not be evaluated`] : []),
   ];
   if (messageParts.length > 0) return refuse([`${claim}: ${messageParts.join('; ')}${advice}`]);

@@ -115,3 +115,6 @@ export function parseQuery(text: string): Call | null {
 
 /** Reads a configuration file without its comments and empty lines, which make up most of a packaged one. */
 export const CONFIG_READ = `grep -nEv '^[[:space:]]*(#|$)'`;
+
+export const getDescribedService = (call: Call): string | undefined =>
+  call.kind === 'http' && call.api === ESTATE_API ? /^\/services\/([^/?]+)\/?$/.exec(call.path)?.[1] : undefined;

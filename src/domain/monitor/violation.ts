@@ -167,6 +167,10 @@ export function mergeViolations(known: readonly Violation[], added: readonly Vio
 export const refreshViolations = (known: readonly Violation[], updated: readonly Violation[]): Violation[] =>
   known.map((violation) => updated.find((one) => one.fingerprint === violation.fingerprint) ?? violation);
 
+/** A fresh observation has the current values, but does not know when a failure began. */
+export const keepStarts = (fresh: readonly Violation[], known: readonly Violation[]): Violation[] =>
+  fresh.map((one) => ({ ...one, since: known.find((old) => old.fingerprint === one.fingerprint)?.since ?? one.since }));
+
 /** Builds the stable key that the dispatcher (the workflow that opens tickets) uses to deduplicate violations. */
 export const fingerprint = (subject: string, checkName: string, target: Target | null): string =>
   `${subject}:${checkName}:${target ?? '-'}`;

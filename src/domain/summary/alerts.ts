@@ -1,6 +1,5 @@
-import { describeAlertReading, isAlertQuery } from '../diagnosis/alert-reading.js';
+import { describeAlertReading, findAlertReading, isAlertQuery } from '../diagnosis/alert-reading.js';
 import type { AlertGraph, Evidence } from '../diagnosis/evidence.js';
-import { isSameQuery } from '../diagnosis/query.js';
 import { type Instant, msBetween } from '../ids.js';
 import { type AlertFacts, sortBySeverity } from '../monitor/violation.js';
 import { listAllViolations, type Ticket } from '../ticket/ticket.js';
@@ -10,6 +9,7 @@ const MAX_ALERTS = 2;
 
 interface ShownAlert extends AlertFacts {
   readonly name: string;
+  readonly message: string;
   readonly fingerprint: string;
   readonly evidence?: Evidence;
 }
@@ -19,12 +19,10 @@ export function listShownAlerts(ticket: Ticket): ShownAlert[] {
   const violations = new Map(sortBySeverity(listAllViolations(ticket)).map((one) => [one.fingerprint, one]));
   const current = ticket.evidence.slice(ticket.episodes?.investigation.evidence);
   return [...violations.values()]
-    .flatMap(({ fingerprint, alert }) => {
+    .flatMap(({ fingerprint, alert, message }) => {
       if (!alert) return [];
-      // The first query is Medic's own. A model could repeat it with another expression.
-      const first = current.find((one) => one.alert?.fingerprint === fingerprint)?.call;
-      const evidence = current.findLast((one) => first && one.alert && one.call && isSameQuery(one.call, first));
-      return { ...alert, name: alert.labels.alertname ?? 'unnamed', fingerprint, evidence };
+      const evidence = findAlertReading(fingerprint, current);
+      return { ...alert, name: alert.labels.alertname ?? 'unnamed', message, fingerprint, evidence };
     })
     .sort((a, b) => Number(!a.evidence) - Number(!b.evidence))
     .slice(0, MAX_ALERTS);

@@ -13,7 +13,8 @@ const NOTHING: Statement = { tone: 'unknown', text: '' };
 
 /** Adds what the ticket's main alert measured: the latest value or, for a closed ticket, that of its investigation. */
 export function addAlertValue(ticket: Ticket, impact: ObservedImpact | null, now?: Instant): ObservedImpact | null {
-  const measured = listShownAlerts(ticket).flatMap(({ name, fingerprint, evidence }) => {
+  const measured = listShownAlerts(ticket).flatMap((shown) => {
+    const { fingerprint, evidence } = shown;
     const graph = evidence?.alert?.graph;
     if (!graph) return [];
     const later = isClosed(ticket.phase) ? [] : listLaterValues(ticket, fingerprint, graph);
@@ -21,12 +22,30 @@ export function addAlertValue(ticket: Ticket, impact: ObservedImpact | null, now
     if (!last || last.value === null) return [];
     const active = last.isPast ? ticket.violations.find((one) => one.fingerprint === fingerprint) : undefined;
     const tone = active ? (isUrgent(active.severity) ? 'bad' : 'warning') : 'unknown';
-    const course = last.isPast ? describeCourse(graph, { at: last.at, value: last.value }, now) : '';
-    const text = `${name} measured ${formatPoint(graph, { at: last.at, value: last.value }, now)}${course}.`;
+    const text = describeMeasurement(shown, graph, { ...last, value: last.value }, now);
     return { at: instant(last.at), alert: { tone, text } satisfies Statement };
   });
   const main = measured.find(({ alert }) => alert.tone !== 'unknown') ?? measured[0];
   return main ? { at: main.at, clients: NOTHING, quorum: NOTHING, ...impact, alert: main.alert } : impact;
+}
+
+/**
+ * Beside an alert's name, a number reads as the size of the problem. That is true only of an amount that has grown, so
+ * any other alert speaks in its own words. The value of a flag, such as `up`, says nothing more.
+ */
+function describeMeasurement(
+  { name, message }: { readonly name: string; readonly message: string },
+  graph: AlertGraph,
+  last: Point & { readonly isPast: boolean },
+  now?: Instant,
+): string {
+  const time = formatUtcTime(instant(last.at), now);
+  const isFlag = !graph.unit && [...listPoints(graph), last].every(({ value }) => value === 0 || value === 1);
+  const value = `${formatPoint(graph, last, now)}${last.isPast ? describeCourse(graph, last, now) : ''}`;
+  if (!isFlag && graph.threshold?.operator.startsWith('>')) return `${name} measured ${value}.`;
+  if (!last.isPast) return `The condition of ${name} was no longer met at ${time}.`;
+  const summary = message.replace(/\.$/, '');
+  return isFlag ? `${summary}, as of ${time}.` : `${summary}. The value was ${value}.`;
 }
 
 const formatPoint = ({ unit }: AlertGraph, { at, value }: Point, now?: Instant): string =>

@@ -1,4 +1,4 @@
-import { msBetween, type TicketId } from '../ids.js';
+import { type Instant, msBetween, type TicketId } from '../ids.js';
 import { listUnclearedAlerts } from '../ticket/alerts.js';
 import { describeManualFix } from '../ticket/manual-fix.js';
 import { type ClosedPhase, isClosed } from '../ticket/phases.js';
@@ -11,7 +11,7 @@ export interface Outcome {
   readonly text: string;
   /** Who approved Medic's repair. Empty if it was pre-approved, and `null` if no repair resolved the ticket. */
   readonly approvers: readonly string[] | null;
-  /** From the first failing sample to the first of the healthy samples that verified the recovery. */
+  /** From the first failing sample to the first sign of the recovery that was then verified. */
   readonly recoveredInMs: number | null;
   /** What verification observed. `null` if the ticket closed without it. */
   readonly verification: string | null;
@@ -24,7 +24,7 @@ export function summariseOutcome(ticket: Ticket): Outcome | null {
   if (!isClosed(phase)) return null;
   const plan = phase === 'resolved' && !fixedBy ? proposals.findLast(({ end }) => end === 'ran') : undefined;
   const isVerified = proof?.result === 'healthy' && (phase === 'resolved' || phase === 'self-cleared');
-  const recovered = trail.events.findLast((event) => event.type === 'sampled' && event.inRow === 1);
+  const recoveredAt = findRecoveryTime(ticket);
   const closing = trail.events.findLast((event) => event.type === 'moved');
   const merged = duplicateOf && `merged into ${duplicateOf}, which now tracks these symptoms`;
   const cure = findCure(ticket);
@@ -35,10 +35,20 @@ export function summariseOutcome(ticket: Ticket): Outcome | null {
     text:
       plan?.title ?? (fixedBy && describeManualFix(fixedBy)) ?? merged ?? recoveredAfter ?? closing?.because ?? phase,
     approvers: plan ? listApprovers(ticket, plan.number) : null,
-    recoveredInMs: isVerified && recovered ? msBetween(getIncidentStart(ticket), recovered.at) : null,
+    recoveredInMs: isVerified && recoveredAt ? msBetween(getIncidentStart(ticket), recoveredAt) : null,
     verification: isVerified ? `the checks pass, ${describeCauseGone(proof.causeGone)}` : null,
     ...(recovery && { observed: [...(recoveredAfter ? [] : [recovery.text]), ...recovery.details] }),
   };
+}
+
+/** Verification may begin long after the symptoms cleared, as when it waits for a person to finish. */
+function findRecoveryTime({ trail, violations, cleared, lastActAt }: Ticket): Instant | undefined {
+  const samples = trail.events.filter((event) => event.type === 'sampled');
+  const verifiedFrom = samples.findLast(({ inRow }) => inRow === 1)?.at;
+  const last = violations.length === 0 ? cleared.at(-1) : undefined;
+  if (!verifiedFrom || !last || last.violation.expired || last.at > verifiedFrom) return verifiedFrom;
+  const failedAt = samples.findLast(({ sample }) => sample.healthy === 'no')?.at;
+  return [failedAt, lastActAt].some((at) => at && at > last.at) ? verifiedFrom : last.at;
 }
 
 /** Another ticket's repair, after which this ticket's symptoms cleared. */

@@ -17,7 +17,7 @@ export interface Risk {
 }
 
 export interface RiskInput {
-  readonly proposal: Pick<Proposal, 'steps' | 'risk' | 'by' | 'doubts'>;
+  readonly proposal: Pick<Proposal, 'steps' | 'risk' | 'by' | 'doubts' | 'probe'>;
   readonly steps?: readonly StepPolicyDecision[];
   readonly ruling?: PolicyDecision | null;
 }
@@ -31,7 +31,7 @@ export function describeRisk(plan: RiskInput, isByModel = false): readonly Risk[
     ruling?.kind === 'unproven' ? { about: 'policy', tone: 'bad', text: toSentence(ruling.reason) } : null,
     describeSync(proposal.steps) ?? describeStops(reach),
     describeOthers(reach),
-    withPublication(describeUndo(proposal.steps), proposal.steps),
+    withPublication(describeUndo(proposal), proposal.steps),
     describeOpinion(proposal, isByModel),
   ];
   return parts.filter((part) => part !== null);
@@ -180,20 +180,20 @@ function describeOthers({ units, nodes, mayStop, touched }: Reach): Risk | null 
   return sentences.length > 0 ? { about: 'others', tone: 'warning', text: sentences.join(' ') } : null;
 }
 
-const IF_WORSE = 'back automatically if the service gets worse.';
-
 /** A rollback goes backwards, and ends at the first step that it cannot undo. */
-function describeUndo(steps: readonly Step[]): Risk {
+function describeUndo({ steps, probe }: RiskInput['proposal']): Risk {
+  const mustHelp = probe && steps.every(({ change, action }) => change && !action);
+  const when = `back automatically if the service gets worse${mustHelp ? ' or does not improve' : ''}.`;
   const lasting = steps.flatMap(({ inverse }, at) => (inverse.kind === 'irreversible' ? { at, why: inverse.why } : []));
   const rollsBack = steps.slice((lasting.at(-1)?.at ?? -1) + 1).some(({ inverse }) => inverse.kind === 'restore');
   if (lasting.length === 0)
     return rollsBack
-      ? { about: 'undo', tone: 'ok', text: `Rolls ${IF_WORSE}` }
+      ? { about: 'undo', tone: 'ok', text: `Rolls ${when}` }
       : { about: 'undo', tone: 'neutral', text: 'Leaves nothing to roll back.' };
   const numbers = `step${lasting.length > 1 ? 's' : ''} ${joinWithAnd(lasting.map(({ at }) => `${at + 1}`))}`;
   const reasons = unique(lasting.map(({ why }) => why)).join('; ');
   const text = toSentence(`${steps.length > 1 ? numbers : 'this'} cannot be rolled back: ${reasons}`);
-  return { about: 'undo', tone: 'bad', text: rollsBack ? `${text} Later steps roll ${IF_WORSE}` : text };
+  return { about: 'undo', tone: 'bad', text: rollsBack ? `${text} Later steps roll ${when}` : text };
 }
 
 /** The words are kept exactly, because an approval is bound to them. */

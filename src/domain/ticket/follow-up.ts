@@ -3,7 +3,6 @@ import type { ReasonerResult } from '../diagnosis/next-step.js';
 import { MAX_QUESTION_TURNS, QUESTION_BUDGET } from '../diagnosis/question-loop.js';
 import type { ReasonerInput } from '../diagnosis/reasoner-input.js';
 import type { Instant } from '../ids.js';
-import { isAlert } from '../monitor/violation.js';
 import { buildPlanSections } from '../render/card.js';
 import { renderTimelineEvent } from '../render/narrative.js';
 import { buildOverview, formatSectionsAsText } from '../render/overview.js';
@@ -49,8 +48,8 @@ export function buildFollowUpInput(
     subject: ticket.subject,
     environment: ticket.environment,
     agent: ticket.agent,
-    // Checks are read afresh. Only an open ticket knows which of its alerts are still firing.
-    violations: isClosed(ticket.phase) ? [] : ticket.violations.filter(isAlert),
+    // Checks are read afresh. Only an open ticket knows when they began to fail, and which alerts still fire.
+    violations: isClosed(ticket.phase) ? [] : ticket.violations,
     cleared: ticket.cleared,
     others: [],
     memory: ticket.memory,

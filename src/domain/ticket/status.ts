@@ -28,6 +28,7 @@ export function buildCommonStatus(ticket: Ticket) {
     spent: ticket.spent,
     proof: ticket.proof,
     ...(ticket.restoredAt && { restoredAt: ticket.restoredAt }),
+    ...(ticket.isLeftStopped && { isLeftStopped: ticket.isLeftStopped }),
     ...(ticket.gitWait && { gitWait: { awaits: ticket.gitWait.awaits } }),
     brief: ticket.brief,
     ...(ticket.agentRun && { isErrand: true as const }),
@@ -49,6 +50,7 @@ interface StatusFacts {
   readonly phase: string;
   readonly taken?: object;
   readonly isStuck?: true;
+  readonly isLeftStopped?: true;
   readonly proof?: { readonly blockedBy?: string } | null;
   readonly restoredAt?: string;
   readonly gitWait?: { readonly awaits: string };
@@ -65,6 +67,7 @@ export function describeStatus({
   phase,
   taken,
   isStuck,
+  isLeftStopped,
   proof,
   restoredAt,
   gitWait,
@@ -75,6 +78,7 @@ export function describeStatus({
   if (phase === 'verifying' && proof?.blockedBy === 'alert') return REPAIRED_NOT_VERIFIED;
   if (phase === 'verifying' && restoredAt) return SERVICE_RESTORED;
   if (phase === 'investigating' && effectOf) return `effect of ${effectOf}`;
+  if (phase === 'no-fault' && isLeftStopped) return 'left stopped';
   if (phase === 'awaiting-approval') return 'needs approval';
   if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
   return phase === 'closed-by-person' && isInquiry(id ?? ticket ?? '') ? 'investigated' : phase;

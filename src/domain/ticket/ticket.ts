@@ -131,6 +131,8 @@ export interface Ticket {
   readonly gitWait?: GitWait;
   /** When verification first saw the service healthy. It is withdrawn if a later sample is not. */
   readonly restoredAt?: Instant;
+  /** Set if the ticket closed because someone had stopped its node, which was still down. */
+  readonly isLeftStopped?: true;
   /** The last proposal that was verified again because the service recovered after the first verification. */
   readonly reverifiedProposal?: number;
   /** The hypothesis behind the last plan that ran, as it stood then. Later turns no longer see its evidence. */

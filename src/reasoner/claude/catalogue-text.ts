@@ -2,6 +2,7 @@ import { FILE_KINDS } from '../../changes/kinds/files.js';
 import type { ChangeKind } from '../../changes/kinds/kind.js';
 import { PERMISSION_KINDS } from '../../changes/kinds/permissions.js';
 import { CHANGE_KINDS } from '../../changes/kinds.js';
+import { KNOWLEDGE_API } from '../../domain/diagnosis/runbook.js';
 import { DIFF_API } from '../../domain/drift/comparison.js';
 import { groupBy } from '../../util/group-by.js';
 import type { Catalogue, Reach } from './catalogue.js';
@@ -28,10 +29,12 @@ export function describeCatalogue(catalogue: Catalogue): Passage[] {
 
 /** A selection of the programs that the policy treats as read-only. A host may lack some of them. */
 const READ_ONLY_PROGRAMS =
-  'cat head tail grep cut sort wc diff test ls stat find namei readlink lsattr df du findmnt lslocks ps id free uptime sysctl ss ip tc jq';
+  'cat head tail grep cut sort wc diff test ls stat find namei readlink lsattr df du findmnt lslocks ps id free uptime sysctl ss ip tc jq openssl dig getent nc';
 
 const SEARCHES =
   'To search a whole log or read its start, filter first: `journalctl -u UNIT | grep TEXT | head -n 50`, `zgrep TEXT /var/log/app.log*`. `grep -r` searches a folder, and `diff -ru A B` compares two. For the kernel, use `journalctl -k`.';
+
+const DOCUMENTS = `The API ${KNOWLEDGE_API} has the team's runbooks and post-mortems, if any: /search?q=WORDS, /open?name=NAME.`;
 
 const COMPARISONS = `On the API ${DIFF_API}, /nodes/NODE compares any node with its healthy snapshot and peers.`;
 
@@ -44,10 +47,11 @@ function describeQueries(catalogue: Catalogue): Passage[] {
   return [
     line(
       hosts.length > 0 || hasNeighbours(catalogue)
-        ? `Query ${whose} with ${examples}${READ_ONLY_PROGRAMS}. Pipes and semicolons work. Use absolute paths. Never write or wait.`
+        ? `Query ${whose} with ${examples}${READ_ONLY_PROGRAMS}, and many other reads, such as a server's own status command (\`postqueue -p\`). Name only known hosts. Pipes and semicolons work. Use absolute paths. Never write or wait.`
         : 'No host can be queried.',
     ),
     ...(hosts.length > 0 || hasNeighbours(catalogue) ? [line(SEARCHES, ['files'])] : []),
+    ...(apis.includes(KNOWLEDGE_API) ? [line(DOCUMENTS)] : []),
     ...(apis.includes(DIFF_API) ? [line(COMPARISONS), line(FACT_PROBES, REPAIR, ['differences'])] : []),
   ];
 }

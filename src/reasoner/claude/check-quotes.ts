@@ -2,21 +2,23 @@ import type { MessageParam } from '@anthropic-ai/sdk/resources/messages';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { HypothesisUpdate, KeyFact } from '../../domain/diagnosis/hypothesis.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { isAlert } from '../../domain/monitor/violation.js';
 import type { ReasonerTools } from '../reasoner.js';
 import { isIndentedJson, joinJsonLines, removePadding } from './compact-output.js';
 import { tryReadBody } from './exchange.js';
 
 /**
- * Drops each fact whose quote is not on one line of the evidence that it cites. The fact's text goes too, because it
- * only introduces the quote.
+ * Drops each fact whose quote is not on one line of the evidence that it cites, raw or as it was shown. The fact's text
+ * goes too, because it only introduces the quote.
  */
 export async function dropMisquotedFacts(
   updates: readonly HypothesisUpdate[],
-  body: ReasonerTools['body'],
+  { input, body }: { readonly input: ReasonerInput; readonly body: ReasonerTools['body'] },
   addNote: (note: string) => void,
 ): Promise<readonly HypothesisUpdate[]> {
   const keepIfFound = async (fact: KeyFact): Promise<readonly KeyFact[]> => {
-    if (await isQuoteFound(fact, body)) return [fact];
+    if (isInSummary(fact, input) || (await isQuoteFound(fact, body))) return [fact];
     addNote(`a fact was dropped, because its quote is not in ${fact.evidence}`);
     return [];
   };
@@ -44,6 +46,22 @@ export function dropUnreadRunbook(
   if (wasShown && evidence.some((one) => one.id === id && one.document)) return step;
   addNote(`a verdict on a runbook was dropped, because ${id} is not a document that the model read`);
   return { ...step, runbook: undefined };
+}
+
+/** The cluster state and a comparison are stored as JSON, but the model reads Medic's summary of them. */
+function isInSummary(
+  { quote = '', evidence: id }: KeyFact,
+  { evidence, picture, expected, violations }: ReasonerInput,
+): boolean {
+  const shown = evidence.filter((one) => one.id === id).flatMap(({ line, head, tail }) => [line, head, tail]);
+  const state = [
+    ...picture.lines,
+    ...expected.map(({ reason }) => reason),
+    ...violations.filter((one) => !isAlert(one)).map(({ message }) => message),
+  ];
+  return [...shown, ...(id === picture.evidence ? state : [])]
+    .flatMap((text) => text.split('\n'))
+    .some((line) => removePadding(line).includes(removePadding(quote)));
 }
 
 async function isQuoteFound({ quote, evidence }: KeyFact, body: ReasonerTools['body']): Promise<boolean> {

@@ -111,7 +111,9 @@ async function reason(deps: ClaudeDeps, reasonerInput: ReasonerInput, tools: Rea
     ...markSeen(transcript, reasonerInput),
   };
   const updates = decided.updates.map((update) => resolveExplained(update, reasonerInput));
-  const hypotheses = await dropMisquotedFacts(updates, tools.body, (note) => notes.add(note));
+  const hypotheses = await dropMisquotedFacts(updates, { input: reasonerInput, body: tools.body }, (note) =>
+    notes.add(note),
+  );
   const conversation = [...transcript.turns, ...grown.turns].flatMap(({ messages }) => messages);
   const nextStep = dropUnreadRunbook(decided.step, { ...reasonerInput, conversation }, (note) => notes.add(note));
   const { calls } = tools.attempt;

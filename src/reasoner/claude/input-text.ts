@@ -1,7 +1,9 @@
 import { CHANGES_API, type ChangeLogState } from '../../domain/change-log/ticket-changes.js';
+import { findEndOfAlert } from '../../domain/diagnosis/alert-reading.js';
 import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagnosis/memory.js';
+import { getDescribedService } from '../../domain/diagnosis/query.js';
 import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { KNOWLEDGE_API, RUNBOOK_VERDICTS } from '../../domain/diagnosis/runbook.js';
 import { toSymptomId, type Violation } from '../../domain/monitor/violation.js';
@@ -11,6 +13,7 @@ import type { ToolListing } from '../../subject/queries.js';
 import { type EvidenceOptions, renderEvidence } from './evidence-text.js';
 import { formatRelatedTicket, hasSeveralSymptoms, listUnrelatedTickets } from './symptoms.js';
 import { formatToolListings } from './tool-listings.js';
+import { isUnseen } from './transcript.js';
 import { hasUntrustedText, markUntrusted, markUntrustedLine } from './untrusted.js';
 
 export interface RenderOptions extends EvidenceOptions {
@@ -58,7 +61,7 @@ export function renderReasonerInput(reasonerInput: ReasonerInput, options: Rende
 }
 
 function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions): string[] {
-  const { detail, wasShown, neighbours } = options;
+  const { detail, wasShown } = options;
   const evidence = renderEvidence(reasonerInput, options);
   return [
     ...formatViolations(reasonerInput),
@@ -71,13 +74,11 @@ function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions
     ),
     formatSection(`CLUSTER STATE ${reasonerInput.picture.evidence}`, reasonerInput.picture.lines),
     formatSection(
-      'EXPECTED CONDITIONS: things in the cluster state that look wrong but are not faults',
-      reasonerInput.expected.map(
-        ({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`,
-      ),
+      `ALSO OBSERVED in ${reasonerInput.picture.evidence}`,
+      reasonerInput.expected.map(({ reason }) => reason),
     ),
     formatSection(
-      'PRESUMED EFFECTS: tickets that began with this one and wait for it. Cover those that share its cause in one plan',
+      'WAITING TICKETS, which began with this one and may or may not share its cause',
       (reasonerInput.effects ?? []).map(
         ({ ticket, severity, symptom }) => `${ticket}, ${severity}: ${markUntrustedLine(symptom)}`,
       ),
@@ -87,10 +88,7 @@ function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions
       (reasonerInput.related ?? []).map(formatRelatedTicket),
     ),
     formatSection('OTHER OPEN TICKETS', listUnrelatedTickets(reasonerInput).map(formatOtherTicket)),
-    formatSection(
-      neighbours ? 'NEIGHBOURS that changed' : 'NEIGHBOURS, nearest first',
-      reasonerInput.neighbours?.filter((line) => !neighbours?.includes(line)) ?? [],
-    ),
+    formatNeighbours(reasonerInput, options),
     formatSection(
       KNOWLEDGE_HEADING,
       formatKnowledge(reasonerInput).filter((note) => !wasShown?.(note)),
@@ -102,6 +100,19 @@ function formatObservations(reasonerInput: ReasonerInput, options: RenderOptions
     evidence.excerpts,
     formatSection('STILL RUNNING', evidence.running),
   ];
+}
+
+/** A neighbour that this request describes in full has no line, which would be a second reading of its checks. */
+function formatNeighbours({ neighbours = [], evidence }: ReasonerInput, options: RenderOptions): string {
+  const described = evidence
+    .filter((one) => options.detail === 'excerpts' && one.exit === 200 && isUnseen(one, options))
+    .flatMap(({ call }) => (call && getDescribedService(call)) ?? []);
+  const isNews = (line: string) =>
+    !options.neighbours?.includes(line) && !described.some((name) => line.startsWith(`${name}: `));
+  return formatSection(
+    options.neighbours ? 'NEIGHBOURS that changed' : 'NEIGHBOURS, nearest first',
+    neighbours.filter(isNews),
+  );
 }
 
 /** Says what became of earlier proposals and requests. Some lines quote a step's output, and others give a person's reason. */
@@ -121,16 +132,28 @@ const formatSection = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : [title, ...lines.map((line) => `- ${line}`)].join('\n');
 
 function formatViolations(reasonerInput: ReasonerInput): string[] {
-  const { violations, passing = [] } = reasonerInput;
+  const { violations, passing = [], evidence, picture } = reasonerInput;
   const hasIds = hasSeveralSymptoms(reasonerInput);
+  const readAt = evidence.find(({ id }) => id === picture.evidence)?.at;
+  // A failure that the monitor has not reported is dated by the reading that found it.
+  const formatStart = ({ since }: Violation) =>
+    since === readAt ? `seen at ${since}, start unknown` : `since ${since}`;
   const format = (one: Violation) =>
-    `${hasIds ? `${toSymptomId(one)} ` : ''}${one.severity} ${one.invariant}: ${one.message} (since ${one.since})`;
-  const current = violations.filter(({ fingerprint }) => !passing.includes(fingerprint));
+    `${hasIds ? `${toSymptomId(one)} ` : ''}${one.severity} ${one.invariant}: ${one.message} (${formatStart(one)})`;
+  const passed = violations.filter(({ fingerprint }) => passing.includes(fingerprint));
+  const current = violations.filter((one) => !passed.includes(one) && !findEndOfAlert(one, evidence));
   return [
     formatSection('VIOLATED NOW', current.length === 0 ? ['nothing'] : current.map(format)),
     formatSection(
       'NOT FAILING in the latest cluster state, although it is too early to call them cleared',
-      violations.filter((one) => !current.includes(one)).map(format),
+      passed.map(format),
+    ),
+    formatSection(
+      'UNRESOLVED ALERTS whose expression did not match when it was last run',
+      violations.flatMap((one) => {
+        const end = findEndOfAlert(one, evidence);
+        return end ? `${format(one)}; ${end.id} at ${end.at}` : [];
+      }),
     ),
   ];
 }
@@ -183,11 +206,10 @@ function formatRetry({ retry }: ReasonerInput): string[] {
   ];
 }
 
-const KNOWLEDGE_HEADING =
-  'REMEMBERED notes, which are not evidence until a query confirms them. If a repair did not last, look for what undid it';
+const KNOWLEDGE_HEADING = 'REMEMBERED notes, which are not evidence until a query confirms them';
 
 /** It is not in the system prompt, so that a team without documents does not pay for it. */
-const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /search?q=WORDS searches the team's runbooks and post-mortems, and /open?name=NAME opens one by name or URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you decide, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in your last step: {evidence, verdict=${RUNBOOK_VERDICTS.join('|')}, note}. It is outdated if the evidence contradicts what it says about the system. The note says in one sentence which part you follow, or where you depart and why.`;
+const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /open takes a name or URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you decide, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in your last step: {evidence, verdict=${RUNBOOK_VERDICTS.join('|')}, note}. It is outdated if the evidence contradicts what it says about the system. The note says in one sentence which part you follow, or where you depart and why.`;
 
 const CHANGES_SEARCH = `The API ${CHANGES_API} lists older and other ones: /?since=7d, with optional until, service, host and match.`;
 

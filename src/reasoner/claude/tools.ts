@@ -227,7 +227,7 @@ function buildToolSpecs(catalogue: Catalogue) {
     }),
     conclude: defineTool({
       description:
-        'Closes a ticket that needs no repair. transient: it has recovered, even if the cause is unknown, and Medic keeps watching.',
+        'Closes a ticket that needs no repair, unless a step has run. transient (it has recovered, even if the cause is unknown) and monitoring-fault are refused until every check passes and the sender has resolved every alert, which lags: wait for that, or escalate. expected needs its condition under ALSO OBSERVED, and no outage or critical symptom.',
       schema: Conclude,
       toRequest: ({ expectation, of, ...step }) =>
         toStepRequest({

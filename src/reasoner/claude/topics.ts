@@ -47,6 +47,9 @@ const TICKET_TOPICS: Readonly<Record<string, (input: ReasonerInput) => boolean>>
   'related-tickets': ({ related = [] }) => related.length > 0,
   'related-causes': ({ related = [] }) => related.some(({ cause }) => cause),
   'other-tickets': (input) => listUnrelatedTickets(input).length > 0,
+  refusals: ({ refusals }) => refusals.length > 0,
+  recurring: ({ memory }) => Boolean(memory?.recurring.length),
+  'requested-stop': ({ expected }) => expected.some(({ kind }) => kind === 'planned-stop'),
   'earlier-attempts': ({ refusals, proposals }) => refusals.length + proposals.length > 0,
 };
 

@@ -48,7 +48,7 @@ export function concludeIfHealthy<P>({
   return {
     kind: 'conclude',
     conclusion: 'transient',
-    why: `${passing} pass in the latest cluster state (${lines[0] ?? evidence}) and no action was taken${gone && `; ${gone}`}`,
+    why: `${passing} pass in the latest cluster state (${lines[0] ?? evidence}) and this ticket ran no repair${gone && `; ${gone}`}`,
     evidence: [evidence],
   };
 }

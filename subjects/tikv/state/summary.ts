@@ -191,9 +191,7 @@ function formatSignalsLine(state: TikvState): readonly string[] {
     ...drained,
     ...describeHeartbeatGaps(state),
     ...(orders.length > 0 ? [`non-default PD settings: ${orders.join(', ')}`] : []),
-    ...(versions.length > 0
-      ? [`versions ${versions.join(' and ')}: an upgrade is in progress or was left unfinished`]
-      : []),
+    ...(versions.length > 0 ? [`nodes run different versions: ${versions.join(' and ')}`] : []),
   ];
   return summaryParts.length === 0 ? [] : [`notes: ${summaryParts.join('; ')}`];
 }

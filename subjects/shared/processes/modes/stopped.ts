@@ -1,6 +1,7 @@
 import type { Expectation } from '../../../../src/domain/diagnosis/expectation.js';
 import type { Target } from '../../../../src/domain/ids.js';
 import type { Reading } from '../../../../src/domain/monitor/reading.js';
+import { formatUtcTime } from '../../../../src/domain/render/format-time.js';
 import { refuted, supported } from '../../verdicts/assessment.js';
 import { describeProcessStatus, type ProcessStatus } from '../status.js';
 import type { ProcessMode } from './mode.js';
@@ -24,7 +25,8 @@ export const stopped: ProcessMode = {
   }),
 };
 
-export const listPlannedStop = (node: Target, status: Reading<ProcessStatus>): readonly Expectation[] =>
-  status.known && status.value.state === 'exited' && status.value.stoppedByRequest
-    ? [{ kind: 'planned-stop', target: node, reason: `${node} ${describeProcessStatus(status.value)}` }]
-    : [];
+export function listPlannedStop(node: Target, status: Reading<ProcessStatus>, label = node): readonly Expectation[] {
+  if (!status.known || status.value.state !== 'exited' || !status.value.stoppedByRequest) return [];
+  const when = status.value.finishedAt ? ` at ${formatUtcTime(status.value.finishedAt)}` : '';
+  return [{ kind: 'planned-stop', target: node, reason: `${label} ${describeProcessStatus(status.value)}${when}` }];
+}

@@ -201,7 +201,7 @@ describe('a transient conclusion by the rules engine', () => {
     expect(await getNextStep(burnt, recoveredInput, { lit: 'all' })).toEqual({
       kind: 'conclude',
       conclusion: 'transient',
-      why: 'all checks pass in the latest cluster state (1 of 2 lamps lit) and no action was taken; recovered: lamp-1 is dark',
+      why: 'all checks pass in the latest cluster state (1 of 2 lamps lit) and this ticket ran no repair; recovered: lamp-1 is dark',
       evidence: ['e1'],
     });
   });
