@@ -215,6 +215,10 @@ function describeCondition({ when, params }: Check): string | null {
   return text.length <= MAX_CONDITION_LENGTH ? text : null;
 }
 
+/** In "queries on db-1" and "db-1's clock", the node is a place, and the name of its host is right. */
+const labelNode = (text: string, label?: string): string =>
+  label ? text.replace(/(?<!\bon |host of )\{\{node\}\}(?!')/i, () => label) : text;
+
 function recordFailure(
   check: Check,
   evaluation: Evaluation,
@@ -228,9 +232,10 @@ function recordFailure(
   const { target, node, verdict, hasNeverPassed } = evaluation;
   const evidence = recordEvidence(check, evaluation, redactor);
   const fill = (text: string) => fillText(text, check, node, evidence);
+  const label = (text: string) => (isShipped(check) ? labelNode(text, node?.label) : text);
   const values = describeEvaluation(evaluation, redactor);
   const isTargetClear = node === null || fill(title).includes(target) || (targetCount === 1 && !isShipped(check));
-  const headline = isTargetClear ? fill(title) : `${target}: ${fill(title)}`;
+  const headline = isTargetClear ? fill(label(title)) : `${node?.label ?? target}: ${fill(title)}`;
   return {
     target,
     ...(values !== '' && isShipped(check)
@@ -241,7 +246,7 @@ function recordFailure(
     }),
     ...(check.runbook && { runbook: check.runbook }),
     ...(advice !== undefined && { advice: fill(advice), ...(!isShipped(check) && { isOwnAdvice: true }) }),
-    ...(impact !== undefined && { impact: fill(impact) }),
+    ...(impact !== undefined && { impact: fill(label(impact)) }),
     ...(Object.keys(evidence).length > 0 && { evidence }),
     ...(verdict === 'pending' && hasNeverPassed && mayHaveTicket && { sinceStart: true }),
   };

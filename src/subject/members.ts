@@ -39,6 +39,8 @@ interface NodeProcess {
 
 export interface SubjectNode {
   readonly name: Target;
+  /** What a sentence calls the node, if its name would be read as its host's: `mosquitto on core-1`. */
+  readonly label?: string;
   /**
    * The node's role, such as `store`, `pd` or `replica`. A health check or a data source can be limited to some roles.
    */
@@ -53,6 +55,8 @@ export interface SubjectNode {
 /** Describes where and how a node runs. Medic discovers the node's other dependencies by inspecting its host. */
 export interface NodeDescription {
   readonly name: Target;
+  /** See `SubjectNode`. */
+  readonly label?: string;
   /** Nodes with the same role are compared with each other. `null` if the role is not known. */
   readonly role: string | null;
   /** The other roles without which the node cannot work. If it fails, their hosts are the first to be compared too. */

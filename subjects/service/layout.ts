@@ -25,7 +25,7 @@ export function listNodeSettings(settings: ServiceSettings): readonly NodeSettin
 export function buildLayout(settings: ServiceSettings): ServiceLayout {
   const nodes = listNodeSettings(settings).flatMap((node) => {
     const host = settings.hosts.find(({ name }) => name === node.host);
-    return host ? [buildNodeLayout({ ...node, role: node.role ?? getDefaultRole(settings) }, host)] : [];
+    return host ? [buildNodeLayout({ ...node, role: node.role ?? getDefaultRole(settings) }, host, settings.name)] : [];
   });
   return { ...buildRules(settings, nodes.length), nodes };
 }
@@ -52,12 +52,18 @@ export function getReplication(settings: ServiceSettings): Replication | undefin
   return { role, singleRoles, members, lag, groups, failover, ...(minUp === 'majority' && { needsMajority: true }) };
 }
 
-function buildNodeLayout(node: NodeSettings & { readonly role: string }, host: HostSettings): NodeLayout {
+function buildNodeLayout(
+  node: NodeSettings & { readonly role: string },
+  host: HostSettings,
+  service: string,
+): NodeLayout {
   const { name, role, port, logFiles = [], configFiles = [], dataDirs = [] } = node;
   const processName = node.unit ?? node.container;
   const hasHostAccess = host.transport !== 'none';
+  const isNamedAsMachine = name === host.name && name !== service && !host.container;
   return {
     name,
+    ...(isNamedAsMachine && { label: `${service} on ${name}` }),
     role,
     host: host.name,
     hostname: host.address,

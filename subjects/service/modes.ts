@@ -27,10 +27,10 @@ const NODES: NodeView<ServiceState> = {
     if (!node) return unknown(`${name} is not a node of ${state.name}`);
     const outage = describeOutage(node);
     if (outage !== null) return no(outage);
-    const { process, connection } = node;
+    const { process, connection, label = name } = node;
     return allOf(
-      ...ifAvailable(process, checkStatus(name, process)),
-      ...ifAvailable(connection, connection.known ? yes(`${name} accepts connections`) : unknown(connection.reason)),
+      ...ifAvailable(process, checkStatus(label, process)),
+      ...ifAvailable(connection, connection.known ? yes(`${label} accepts connections`) : unknown(connection.reason)),
     );
   },
 };

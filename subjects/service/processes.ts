@@ -35,7 +35,12 @@ const getParameters = ({ host, hostname, port, address, service }: NodeLayout): 
 });
 
 export const listNodes = ({ nodes }: ServiceLayout): readonly SubjectNode[] =>
-  nodes.map((node) => ({ name: node.name, role: node.role, parameters: getParameters(node) }));
+  nodes.map((node) => ({
+    name: node.name,
+    ...(node.label && { label: node.label }),
+    role: node.role,
+    parameters: getParameters(node),
+  }));
 
 /** If the target is the whole service, the parameters describe an accessible node that is up. */
 export function getPlaybookParameters(state: ServiceState, target: Target): Readonly<Record<string, string>> {

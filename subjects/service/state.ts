@@ -67,6 +67,8 @@ export interface StartRule {
 
 export interface NodeLayout {
   readonly name: Target;
+  /** See `SubjectNode`. */
+  readonly label?: string;
   readonly role: string;
   /** The name of the node's entry in `hosts`. */
   readonly host: string;

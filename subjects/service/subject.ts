@@ -39,7 +39,7 @@ export function createServiceSubject(
       processStatus: getProcessStatus,
       describeNodes: describeServiceNodes,
       getParameters: getPlaybookParameters,
-      expectations: ({ nodes }) => nodes.flatMap(({ name, process }) => listPlannedStop(name, process)),
+      expectations: ({ nodes }) => nodes.flatMap(({ name, process, label }) => listPlannedStop(name, process, label)),
     },
     {
       name: 'sources',

@@ -11,6 +11,8 @@ export interface NodeView<P> {
 }
 
 export interface NodeStatus {
+  /** See `SubjectNode`. */
+  readonly label?: string;
   readonly process: Reading<ProcessStatus>;
   readonly contact: Contact;
   /** Omitted if the service does not track it. */
@@ -33,3 +35,7 @@ export type Contact = 'serves' | 'rejects' | 'accepts' | 'refused' | 'silent' | 
 export const isDown = ({ process }: NodeStatus): boolean => process.known && process.value.state !== 'running';
 
 export const isReachable = (contact: Contact): boolean => contact === 'serves' || contact === 'accepts';
+
+/** Names a node in a sentence. A target, a command or a key needs its own name. */
+export const getNodeLabel = <P>(view: NodeView<P>, state: P | undefined, node: Target): string =>
+  (state && view.find(state, node)?.label) || node;

@@ -11,11 +11,14 @@ import { createReadOnlyCheck } from '../../app/worker/self-scope.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { evidenceId, instant, ticketId } from '../../src/domain/ids.js';
+import type { CheckResult } from '../../src/domain/monitor/violation.js';
 import { formatEvidenceLine } from '../../src/domain/render/narrative.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import { EMPTY_OUTCOME, type Host } from '../../src/host/host.js';
 import type { HostSettings } from '../../src/host/settings.js';
+import { renderReasonerInput } from '../../src/reasoner/claude/input-text.js';
 import type { PolicyEvaluationInput } from '../../workflows/activity-contract.js';
+import { buildReasonerInput } from '../src/reasoner/claude/fixtures.js';
 import { createLampContext } from './lamp-subject.js';
 import { createSharedHost } from './shared-host.js';
 
@@ -329,4 +332,29 @@ it('prepares a plan with the secrets of every service on the host', async () => 
   const { deps } = openEstate({ vault: { on: [WEB], isPrivate: true, readSecrets: async () => ['alpha-7f3k'] } });
   const { own } = resolveOwners(deps.subjectContexts, { ticket, drafts: [] } as unknown as PolicyEvaluationInput);
   expect(await own.readSecrets?.('web-1')).toEqual(['alpha-7f3k']);
+});
+
+describe("a neighbour's checks", () => {
+  const openNeighbour = (result: Partial<CheckResult>) => {
+    const check = () => ({ invariant: 'page', known: true, broken: [], ...result });
+    return openEstate(
+      { web: { subject: { checks: [{ name: 'page', title: 'the page loads', use: 'files', check }] } } },
+      { getHealth: () => 'failing', listFailingChecks: () => ['page'] },
+    );
+  };
+
+  it.each([
+    [{}, /Failing checks: none\nChecks without a result: none/],
+    [{ pending: ['web-1'] }, /Failing checks: page \(pending/],
+    [{ known: false }, /Failing checks: page \(when last polled.*\nChecks without a result: page/],
+  ])('have one reading in a request, if the monitor saw a failure and a query finds %j', async (result, text) => {
+    const { query, listNeighbours } = openNeighbour(result);
+    const input = buildReasonerInput({ neighbours: await listNeighbours() });
+    const render = (evidence = input.evidence) =>
+      renderReasonerInput({ ...input, evidence }, { detail: 'excerpts', seenUpTo: 0 }).observations;
+    expect(render()).toContain('checks FAILED');
+    const request = render([await query(get('estate', '/services/web'))]);
+    expect(request).toMatch(text);
+    expect(request).not.toContain('checks FAILED');
+  });
 });

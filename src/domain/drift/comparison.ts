@@ -228,6 +228,8 @@ export interface Dependencies {
 /** A node compared with its healthy snapshot and its healthy peers. All text is redacted. */
 export interface Comparison {
   readonly node: Target;
+  /** What a sentence calls the node, if its name would be read as its host's: `mosquitto on core-1`. */
+  readonly label?: string;
   readonly container?: ContainerReport;
   readonly host: string | null;
   readonly at: Instant;

@@ -177,6 +177,7 @@ export class NodeComparer {
     const unappliedFiles = snapshot.dependencies.startFiles.filter((path) => isChangedSinceStart(snapshot, path));
     return {
       node: node.name,
+      ...(node.label && { label: node.label }),
       host: node.host,
       at: snapshot.at,
       snapshotAt: baseline?.latest.at ?? null,

@@ -56,7 +56,7 @@ export function buildDifferenceCandidate<P>(
   const because = `each of these could explain the failure: ${suspects.map(describeSuspect).join('; ')}`;
   return {
     cause: { class: 'several-changes', target: node },
-    claim: `one of ${suspects.length} changes broke ${node}`,
+    claim: `one of ${suspects.length} changes broke ${comparison.label ?? node}`,
     ...support(node, { for: [id], because, facts: listKeyFacts(suspects, recorded, false) }),
     advice: `Run \`medic service diff ${node}\`, and revert the change that was not intended.`,
   };
@@ -151,7 +151,9 @@ function buildRepair(
     !changes.some((change) => change.kind === 'control-unit' && change.operation === 'restart');
   const risks = [
     describeRisk(changes, difference),
-    ...(staysRunning ? [`${node} is not restarted, and may still need a restart to load the restored file`] : []),
+    ...(staysRunning
+      ? [`${comparison.label ?? node} is not restarted, and may still need a restart to load the restored file`]
+      : []),
     ...[...new Set(left.map(({ whyNot }) => whyNot))].map(
       (why) => `a change stays on ${nameNodes(listLeft(why))}, because ${why}`,
     ),

@@ -27,6 +27,10 @@ export const nameNodes = (nodes: readonly string[]): string =>
       : [...nodes.slice(0, MAX_NAMED_NODES - 1), `${nodes.length - MAX_NAMED_NODES + 1} more nodes`],
   );
 
+/** One label serves the whole list: `nginx on web-1 and web-2`. */
+export const labelNodes = (nodes: readonly Comparison[]): string =>
+  nameNodes(nodes.map(({ node, label = node }, at) => (at === 0 ? label : node)));
+
 /**
  * Says in one sentence what changed and what that does to the node.
  *
@@ -45,7 +49,7 @@ export function writeHeadline(
   ] = change;
   const { kind, current, managedBy } = first.difference;
   if (kind === 'data' || isReplacedData(current))
-    return `${comparison.node} has lost data that it had while it was healthy`;
+    return `${comparison.label ?? comparison.node} has lost data that it had while it was healthy`;
   const listNodes = (findings: readonly Finding[]) => nameNodes(findings.map((one) => one.comparison.node));
   const down = change.filter((one) => one.comparison === comparison || one.comparison.process === 'failing');
   const running = victim ? 0 : shared.length + 1 - down.length;
@@ -53,7 +57,7 @@ export function writeHeadline(
   return [
     victim
       ? `${nameChange(first)} on ${listNodes(change)} blocks the traffic of ${victim}`
-      : `${nameChange(first)} ${describeEffect(kind, { ...comparison, node: listNodes(down) })}`,
+      : `${nameChange(first)} ${describeEffect(kind, { ...comparison, node: labelNodes(down.map((one) => one.comparison)) })}`,
     ...(managedBy?.stop
       ? [`${managedBy.name} keeps writing the file`]
       : managedBy?.madeChange

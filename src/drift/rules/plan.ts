@@ -7,7 +7,7 @@ import type { Target } from '../../domain/ids.js';
 import { joinWithAnd } from '../../domain/render/format-values.js';
 import { isMasked } from '../values.js';
 import type { Finding, SharedChange } from './causes.js';
-import { nameNodes, nameReverts } from './headline.js';
+import { labelNodes, nameReverts } from './headline.js';
 import { planRevert } from './revert.js';
 
 export interface RevertPlan {
@@ -83,7 +83,7 @@ export function planReverts(
   const down = [...new Set([lead.comparison, ...shared.map(({ comparison }) => comparison).filter(hasCrashed)])];
   const activations = ['reload', 'restart', 'start'].flatMap((verb) => {
     const nodes = down.filter((one) => nameActivation(one, starts.get(one.node)?.change) === verb);
-    return nodes.length > 0 ? `${verb} ${nameNodes(nodes.map(({ node }) => node))}` : [];
+    return nodes.length > 0 ? `${verb} ${labelNodes(nodes)}` : [];
   });
   return {
     title: [joinWithAnd(titles), ...activations].join(', then '),

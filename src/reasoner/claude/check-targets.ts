@@ -44,8 +44,8 @@ type Fields = Readonly<Record<string, unknown>>;
 const STEP_KINDS: readonly unknown[] = ['action', 'change', 'call'];
 
 /**
- * The policy and verification know a node only by its name, so the host or address of exactly one node is replaced by
- * that name. A proposal whose target stays unclear is sent back. A neighbour's targets are left as they are.
+ * The policy and verification know a node only by its name, so the label, host or address of exactly one node is replaced
+ * by that name. A proposal whose target stays unclear is sent back. A neighbour's targets are left as they are.
  */
 export function checkTargets(toolbox: Toolbox, known: KnownTargets): Toolbox {
   const isOwn = ({ service }: { readonly service?: unknown }) => !service || service === known.service;
@@ -79,6 +79,8 @@ function listNodesAt(target: Target, { nodes, names }: KnownTargets): readonly S
 }
 
 function resolveTarget(target: Target, known: KnownTargets): Target {
+  const labelled = known.nodes.find(({ label }) => label === target);
+  if (labelled) return labelled.name;
   const [node, another] = listNodesAt(target, known);
   return node && !another ? node.name + target.slice(getTargetNode(target).length) : target;
 }

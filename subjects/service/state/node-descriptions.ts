@@ -13,6 +13,7 @@ export const describeServiceNodes = ({ nodes }: ServiceState): readonly NodeDesc
       const { name, role, host, service, address, dataDirs, configFiles, logFiles } = node;
       return {
         name,
+        ...(node.label && { label: node.label }),
         role: role === UNKNOWN_ROLE ? null : role,
         ...(service ? describeRunner(service) : { host, sudo: false, runner: { kind: 'unknown' } }),
         isUp: (node.process.known || node.connection.known) && describeOutage(node) === null,

@@ -21,15 +21,15 @@ export const getProcessStatus = (state: ServiceState, name: Target): Reading<Pro
 /** Checks whether the service manager keeps restarting a node. Such a node can look healthy in any one sample. */
 export const isRestarting = ({ recentRestarts }: ServiceNode): boolean => recentRestarts >= CRASH_LOOP_RESTARTS;
 
-export const describeRestarts = ({ name, recentRestarts }: ServiceNode): string =>
-  `${name} was restarted ${recentRestarts} times in quick succession`;
+export const describeRestarts = ({ name, label = name, recentRestarts }: ServiceNode): string =>
+  `${label} was restarted ${recentRestarts} times in quick succession`;
 
-export const describeProcessProblem = ({ name, process }: ServiceNode): string | null =>
-  process.known && process.value.state !== 'running' ? `${name} ${describeProcessStatus(process.value)}` : null;
+export const describeProcessProblem = ({ name, label = name, process }: ServiceNode): string | null =>
+  process.known && process.value.state !== 'running' ? `${label} ${describeProcessStatus(process.value)}` : null;
 
-export const describePortProblem = ({ name, address, connection }: ServiceNode): string | null =>
+export const describePortProblem = ({ name, label = name, address, connection }: ServiceNode): string | null =>
   connection.known && connection.value.kind !== 'open'
-    ? `${name} is not accepting connections on ${address} (${connection.value.reason})`
+    ? `${label} is not accepting connections on ${address} (${connection.value.reason})`
     : null;
 
 export const describeOutage = (node: ServiceNode): string | null =>
@@ -44,7 +44,8 @@ export interface NodeHealth {
 export function getNodeHealth(state: ServiceState, node: ServiceNode): NodeHealth {
   const critical = getCheckOutcomes(state, node.name).filter(({ severity }) => severity === 'critical');
   const failing = critical.find(({ verdict }) => verdict === 'failing');
-  const problem = describeOutage(node) ?? (failing ? `${node.name} fails the critical check ${failing.id}` : null);
+  const problem =
+    describeOutage(node) ?? (failing ? `${node.label ?? node.name} fails the critical check ${failing.id}` : null);
   if (problem !== null) return { isUp: 'no', problem };
   const sources = [node.process, node.connection].filter((reading) => !isUnavailable(reading));
   const isCertain =

@@ -46,7 +46,7 @@ function describeRequired(state: ServiceState): string {
 const isReachable = ({ process, connection }: ServiceNode): boolean => process.known || connection.known;
 
 function describeNode(
-  { name, role, port, process, connection, discovered }: ServiceNode,
+  { name, label = name, role, port, process, connection, discovered }: ServiceNode,
   { problem }: NodeHealth,
 ): string {
   const processText = process.known
@@ -55,9 +55,9 @@ function describeNode(
   const portText = connection.known
     ? [`port ${port} ${connection.value.kind === 'open' ? 'open' : 'not reachable'}`]
     : [];
-  const problemText = problem === null || problem === `${name} ${processText}` ? '' : `; ${problem}`;
+  const problemText = problem === null || problem === `${label} ${processText}` ? '' : `; ${problem}`;
   const lagText = discovered?.isBehind ? ['too far behind to count'] : [];
-  return `${name} (${role}): ${[processText, ...portText, ...lagText].join(', ')}${problemText}`;
+  return `${label} (${role}): ${[processText, ...portText, ...lagText].join(', ')}${problemText}`;
 }
 
 /** Empty if Medic has access to no host at all, because `listMissingSources` reports that case. */

@@ -3,7 +3,7 @@ import { type Action, defineAction } from '../../../src/subject/action.js';
 import type { Assessment, CandidateCause, Facts } from '../../../src/subject/candidate.js';
 import type { Contribution } from '../../../src/subject/contribution.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
-import type { Contact } from '../node-view.js';
+import { type Contact, getNodeLabel } from '../node-view.js';
 import { refuted, undecided } from '../verdicts/assessment.js';
 import { allOf, no, unknown } from '../verdicts/verdict.js';
 import { describeRepeatedExit } from './condition.js';
@@ -11,7 +11,7 @@ import { crashLoop } from './modes/crash-loop.js';
 import { cutOff } from './modes/cut-off.js';
 import { dead, describeStart } from './modes/dead.js';
 import { frozen } from './modes/frozen.js';
-import { applyProcessMode, findRole, getCauseId } from './modes/mode.js';
+import { applyProcessMode, findRole, getCauseId, nameProcess } from './modes/mode.js';
 import { stopped } from './modes/stopped.js';
 import { observeNode } from './node-condition.js';
 import { gatherNodeFacts, type ProcessRole, type Sampled } from './role.js';
@@ -49,20 +49,20 @@ function buildStartAction<P>(role: ProcessRole<P>): Action<P> {
   const { start } = role;
   return defineAction({
     name: start.action,
-    describe: (node) => describeStart(start, node),
+    describe: (node, state) => describeStart(start, getNodeLabel(role, state, node)),
     cures: [getCauseId(dead, role), ...(start.alsoCures ?? [])],
     precondition: (state, node) =>
       role.find(state, node)
         ? allOf(checkProcess([role], state, node, hasDied), ...(start.checkSafe ? [start.checkSafe(state, node)] : []))
         : no(`${node} is not a node that ${start.action} can start`),
     requiresApproval(state, node, runs) {
-      const process = role.find(state, node)?.process;
+      const { process, label = node } = role.find(state, node) ?? {};
       if (process?.known && process.value.isDownSinceBoot)
-        return `${node} has not run since its host booted, and someone may have stopped it on purpose before that`;
+        return `${label} has not run since its host booted, and someone may have stopped it on purpose before that`;
       if (process?.known && process.value.stoppedWith)
-        return `${node} stopped together with other services, and someone may be working on its host`;
+        return `${label} stopped together with other services, and someone may be working on its host`;
       const exit = process?.known && describeRepeatedExit(process.value, Math.max(process.value.starts ?? 1, 1 + runs));
-      const repeated = exit ? `${node} was ${exit}, so another restart needs a person's approval` : null;
+      const repeated = exit ? `${label} was ${exit}, so another restart needs a person's approval` : null;
       return start.requiresApproval?.(state, node) ?? repeated;
     },
     call: (node, state) => role.getManager(state).commands(node)?.start ?? null,
@@ -78,7 +78,8 @@ function buildStartAction<P>(role: ProcessRole<P>): Action<P> {
 const buildResumeAction = <P>(name: string, roles: readonly ProcessRole<P>[]): Action<P> =>
   defineAction({
     name,
-    describe: (node) => `resume the ${node} process`,
+    describe: (node, state) =>
+      `resume ${nameProcess(node, state ? findRole(roles, state, node)?.find(state, node)?.label : node)}`,
     cures: [frozen.id, ...roles.flatMap(({ resume }) => resume.alsoCures ?? [])],
     precondition: (state, node) => checkProcess(roles, state, node, (status) => status.state === 'paused'),
     call: (node, state) => findRole(roles, state, node)?.getManager(state).commands(node)?.resume ?? null,
@@ -97,7 +98,9 @@ function checkProcess<P>(
   isExpected: (status: ProcessStatus) => boolean,
 ): CheckVerdict {
   const found = findRole(roles, state, node)?.find(state, node);
-  return found ? checkStatus(node, found.process, isExpected) : unknown(`no process status for ${node}: no such node`);
+  return found
+    ? checkStatus(found.label ?? node, found.process, isExpected)
+    : unknown(`no process status for ${node}: no such node`);
 }
 
 /** Settles what Medic's own contact with a node can settle about a cause that only its host could confirm. */

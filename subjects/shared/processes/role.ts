@@ -75,6 +75,8 @@ interface Revival<P> {
 /** What a ticket knows about a node that is not serving. */
 export interface NodeFacts {
   readonly node: Target;
+  /** What a sentence calls it. */
+  readonly label: string;
   readonly host: ReportedFact<ProcessStatus>;
   /** `null` if the host gave no status. */
   readonly condition: ProcessCondition | null;
@@ -114,7 +116,16 @@ export function gatherNodeFacts<P extends Sampled>(view: ProcessView<P>, facts: 
       doesAnswer,
     });
   const quoteExit = () => quoteExitReason(facts, node, listLogQueries(view, state, node));
-  return { node, host, condition, contact, doesAnswer, answerId: id ?? stateId, quoteExit };
+  return {
+    node,
+    label: found?.label ?? node,
+    host,
+    condition,
+    contact,
+    doesAnswer,
+    answerId: id ?? stateId,
+    quoteExit,
+  };
 }
 
 export function listLogQueries<P>(view: ProcessView<P>, state: P, node: Target): readonly ShellCall[] {

@@ -109,6 +109,12 @@ describe("the impact of an alert's ticket", () => {
     expect(show(buildTicket(values))).toBe(`${text} 1 of 1 is up.`);
   });
 
+  it("leads with the alert's own words if the problem is a value that fell", () => {
+    const ticket = buildTicket([]);
+    const fallen = ticket.evidence.map((one) => ({ ...one, alert: toReading(buildGraph([0.4, 0.4, 0.02], '<')) }));
+    expect(show({ ...ticket, evidence: fallen })).toMatch(/^tikv-2: alert:Errors\. The value was 2% .* down from 40%/);
+  });
+
   it("keeps what Medic's own checks observed", () => {
     expect(show(buildTicket(RISE), { tone: 'bad', text: 'Writes fail.' })).toMatch(/77%.* Writes fail\./);
   });

@@ -61,3 +61,21 @@ it.each([
 ])('credits no repair if %s', (_, part) => {
   expect(summariseOutcome(buildEffect(part))?.text).not.toContain('after the repair');
 });
+
+it.each([
+  ['when its symptoms cleared', 50, 96],
+  ['by its verification, if a sample failed after they had cleared', 150, 180],
+])('dates a recovery %s', (_, failedAt, seconds) => {
+  const { violation } = cleared[0]!;
+  const after = (count: number) => new Date(Date.parse(violation.since) + count * 1000).toISOString();
+  const events = [
+    { type: 'sampled', at: after(failedAt), inRow: 0, sample: { healthy: 'no' } },
+    { type: 'sampled', at: after(180), inRow: 1, sample: { healthy: 'yes' } },
+  ];
+  const ticket = buildEffect({
+    proof: RECORD.ticket.proof,
+    cleared: [{ violation, at: after(96) }],
+    trail: { events },
+  });
+  expect(summariseOutcome(ticket)?.recoveredInMs).toBe(seconds * 1000);
+});

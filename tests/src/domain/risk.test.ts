@@ -140,3 +140,9 @@ it('attributes an opinion to whoever reasoned in the turn of the plan', () => {
   expect(isByModel({ at, model: 'claude' })).toBe(true);
   expect(isByModel({ at, model: null }, { at: '2999-01-01T00:00:00.000Z', model: 'claude' })).toBe(false);
 });
+
+it('says that changes with a probe are also rolled back if they do not help', () => {
+  const probe = { call: { kind: 'shell', host: 'mq-1', command: 'test -e /x' }, faultWhen: { kind: 'fails' } } as const;
+  const risks = describeRisk({ proposal: { steps: [control('restart', {}).step], risk: '', probe } });
+  expect(risks.find(({ about }) => about === 'undo')?.text).toContain('gets worse or does not improve');
+});

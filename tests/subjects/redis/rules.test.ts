@@ -119,7 +119,11 @@ describe('the Redis rules', () => {
     };
     const seen = buildRedisState([server('redis-0'), stopped as never]);
     expect(REDIS.expectations?.(seen)).toEqual([
-      { kind: 'planned-stop', target: 'redis-1', reason: 'redis-1 exited with code 137, stopped by request' },
+      {
+        kind: 'planned-stop',
+        target: 'redis-1',
+        reason: 'redis-1 exited with code 137, stopped by request at 2026-12-24 09:59 UTC',
+      },
     ]);
   });
 });

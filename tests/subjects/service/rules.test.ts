@@ -76,8 +76,8 @@ const listViolations = (state: ServiceState) =>
 
 describe('the rules for a service', () => {
   it.each<[string, Partial<ServiceNode>, HostOutput, string, string | undefined]>([
-    ['a killed process', DEAD, { unit: KILLED }, 'process-dead', 'start db-1'],
-    ['a frozen process whose port is open', {}, { ps: ' 4711 Tsl' }, 'process-frozen', 'resume the db-1 process'],
+    ['a killed process', DEAD, { unit: KILLED }, 'process-dead', 'start db on db-1'],
+    ['a frozen process whose port is open', {}, { ps: ' 4711 Tsl' }, 'process-frozen', 'resume db on db-1'],
     ['a deliberate stop', DEAD, { unit: { ...KILLED, ActiveState: 'inactive' } }, 'stopped-by-request', undefined],
     ['a running process whose port is closed', { connection: REFUSED }, {}, 'cut-off', undefined],
     ['a process that is running between two crashes', { recentRestarts: 3 }, {}, 'crash-loop', undefined],
@@ -103,7 +103,7 @@ describe('the rules for a service', () => {
 
   it('quote the fatal line first in the facts of a failed start', () => {
     const [found] = diagnose(DEAD, { unit: { ...FAILED, ExecMainStartTimestamp: EXITED.ExecMainExitTimestamp } });
-    expect(found?.claim).toBe('db-1 fails to start');
+    expect(found?.claim).toBe('db on db-1 fails to start');
     expect(found?.facts?.[0]).toMatchObject({ evidence: 'e2', quote: 'error: unknown option "cahce"' });
   });
 

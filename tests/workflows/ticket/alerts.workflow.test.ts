@@ -72,6 +72,19 @@ describe('a repair on a ticket with a firing alert', () => {
     }),
   );
 
+  it.each([
+    [30, ['filed', 'closed']],
+    [90, ['filed', 'filed', 'closed']],
+  ])('is announced as not verified only if the alert outlasts one poll: %i s', (seconds, notices) =>
+    runTicket({}, async (ticket) => {
+      await ticket.advance(seconds * 1000);
+      expect(describeStatus(await ticket.status())).toBe('repaired, not verified');
+      await ticket.report({ cleared: [ALERT] });
+      await ticket.advance(MINUTE_MS);
+      expect(ticket.calls.notices).toEqual(notices);
+    }),
+  );
+
   it('investigates an alert that nobody has explained, once it has outlasted the repair', () =>
     runTicket({ violations: [violation()] }, async (ticket) => {
       await ticket.report({ added: [ALERT] });

@@ -8,10 +8,10 @@ export const crashLoop: ProcessMode = {
   id: 'crash-loop',
   title: 'a process fails to start, or crashes soon after every start',
   advice: 'Read the last fatal error in the log and in stderr, and fix that error before the next start.',
-  claim: (node) => `${node} fails to start, or crashes soon after every start`,
+  claim: (_, label) => `${label} fails to start, or crashes soon after every start`,
   reads: ['logs'],
   prior: 0.2,
-  assess({ node, host, condition, quoteExit }, shown) {
+  assess({ label, host, condition, quoteExit }, shown) {
     const { state, starts, finishedAt, startsAgain } = host.value ?? {};
     if (isFailingToStart(condition)) {
       const exitReason = quoteExit();
@@ -23,14 +23,14 @@ export const crashLoop: ProcessMode = {
       ];
       return {
         ...withFacts(found, exitReason, { text: lastRun.filter(Boolean).join('; '), id: host.id }),
-        claim: condition.kind === 'crash-loop' ? `${node} keeps crashing` : `${node} fails to start`,
+        claim: condition.kind === 'crash-loop' ? `${label} keeps crashing` : `${label} fails to start`,
         ...(state === 'exited' && finishedAt && !startsAgain && { downSince: finishedAt }),
       };
     }
     if (condition.kind !== 'starting' || starts === 1) return refuted(shown, { against: [host.id] });
     return {
       ...tooEarly(0.3, `${shown}, so it may crash again`, { for: [host.id] }),
-      decidedBy: `whether ${node} stays up (${quoteExit().text})`,
+      decidedBy: `whether ${label} stays up (${quoteExit().text})`,
     };
   },
 };

@@ -3,7 +3,7 @@ import { open, refuted, supported, tooEarly, withFacts } from '../../verdicts/as
 import { isFailingToStart } from '../condition.js';
 import type { ProcessRole } from '../role.js';
 import { describeLastRun, isCollateralStop } from '../status.js';
-import type { ProcessMode } from './mode.js';
+import { nameProcess, type ProcessMode } from './mode.js';
 
 const NO_RESTART_POLICY = 'its container has no restart policy, such as `unless-stopped`';
 
@@ -12,11 +12,11 @@ export const dead: ProcessMode = {
   id: 'process-dead',
   title: 'a process exited unexpectedly',
   advice: "Check the end of the node's log, and `dmesg` for an out-of-memory kill. Then start the node.",
-  claim: (node) => `the ${node} process died`,
+  claim: (node, label) => `${nameProcess(node, label)} died`,
   reads: ['logs', 'contact'],
   prior: 0.4,
   isClearCut: true,
-  assess({ node, host, condition, doesAnswer, answerId }, shown) {
+  assess({ label, host, condition, doesAnswer, answerId }, shown) {
     if (isFailingToStart(condition)) return refuted(`restarting will not help: ${shown}`, { against: [host.id] });
     if (condition.kind === 'restarting') return tooEarly(0.6, shown, { for: [host.id] });
     if (condition.kind !== 'dead') return refuted(shown, { against: [host.id] });
@@ -27,14 +27,14 @@ export const dead: ProcessMode = {
     const policy = host.value?.lacksRestartPolicy ? [{ text: NO_RESTART_POLICY, id: host.id }] : [];
     const found = withFacts(supported(0.95, shown, { for: [host.id, answerId] }), { text, id: host.id }, ...policy);
     return host.value?.stoppedWith
-      ? { ...found, claim: `${node} stopped with other services on its host, and stayed down` }
+      ? { ...found, claim: `${label} stopped with other services on its host, and stayed down` }
       : found;
   },
-  plan: ({ start }, state, node) => ({
+  plan: ({ start }, state, node, label) => ({
     repair: {
-      title: describeStart(start, node),
+      title: describeStart(start, label),
       wouldHaveRefuted: `a ${node} process that is running, or that was stopped by request`,
-      effect: `${node} ${start.effect}`,
+      effect: `${label} ${start.effect}`,
       risk: start.risk(state, node),
       steps: [{ kind: 'action', action: start.action, target: node }],
     },

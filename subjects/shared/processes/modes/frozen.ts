@@ -1,5 +1,5 @@
 import { open, refuted, supported, tooEarly } from '../../verdicts/assessment.js';
-import type { ProcessMode } from './mode.js';
+import { nameProcess, type ProcessMode } from './mode.js';
 
 export const frozen: ProcessMode = {
   key: 'frozen',
@@ -7,7 +7,7 @@ export const frozen: ProcessMode = {
   title: 'the process exists but is frozen',
   advice:
     "Check the process's state with `ps -o stat,wchan`. Resume a stopped process with `kill -CONT`. If it is waiting for I/O, check the disk.",
-  claim: (node) => `the ${node} process is frozen`,
+  claim: (node, label) => `${nameProcess(node, label)} is frozen`,
   reads: ['contact'],
   prior: 0.3,
   isClearCut: true,
@@ -18,11 +18,11 @@ export const frozen: ProcessMode = {
     if (doesAnswer) return refuted(`${shown}, and the node is responding to Medic`, { against: [host.id, answerId] });
     return open(0.4, `${shown}, but the node is not responding to Medic`, { for: [answerId] });
   },
-  plan: ({ resume }, state, node) => ({
+  plan: ({ resume }, state, node, label) => ({
     repair: {
-      title: `resume the ${node} process`,
+      title: `resume ${nameProcess(node, label)}`,
       wouldHaveRefuted: `a ${node} process that the host shows as running`,
-      effect: `${node} continues where it stopped`,
+      effect: `${label} continues where it stopped`,
       risk: resume.risk(state, node),
       steps: [{ kind: 'action', action: resume.action, target: node }],
     },

@@ -1,6 +1,7 @@
 import type { Target } from '../../../../src/domain/ids.js';
 import type { Assessment } from '../../../../src/subject/candidate.js';
 import type { FailureMode, ModeCandidate } from '../../../../src/subject/failure-mode.js';
+import { getNodeLabel } from '../../node-view.js';
 import { supported } from '../../verdicts/assessment.js';
 import { unknown } from '../../verdicts/verdict.js';
 import type { ProcessCondition } from '../condition.js';
@@ -19,7 +20,7 @@ export interface ProcessMode {
   readonly id: string;
   readonly title: string;
   readonly advice: string;
-  claim(node: Target): string;
+  claim(node: Target, label: string): string;
   /** The queries that are needed besides the process status. */
   readonly reads: readonly ('logs' | 'contact')[];
   /** The confidence until the host has reported a status. */
@@ -29,8 +30,11 @@ export interface ProcessMode {
   /** @param shown - Says what the host shows. */
   assess(facts: NodeFacts & { readonly condition: ProcessCondition }, shown: string): Assessment;
   /** Returns the repair, or the outcome if the cause needs none. */
-  plan?<P>(role: ProcessRole<P>, state: P, node: Target): Pick<ModeCandidate<P>, 'repair' | 'outcome'>;
+  plan?<P>(role: ProcessRole<P>, state: P, node: Target, label: string): Pick<ModeCandidate<P>, 'repair' | 'outcome'>;
 }
+
+/** Returns `the tikv-2 process`, or a label such as `mosquitto on core-1`, which names a process already. */
+export const nameProcess = (node: Target, label = node): string => (label === node ? `the ${node} process` : label);
 
 export const getCauseId = <P>({ key, id }: ProcessMode, role: ProcessRole<P>): string => role[key]?.cause?.id ?? id;
 
@@ -73,10 +77,11 @@ function buildCandidate<P extends Sampled>(
 ): ModeCandidate<P> {
   const refinement = role[mode.key];
   const status = role.getManager(state).commands(node)?.status;
-  const { repair, outcome } = mode.plan?.(role, state, node) ?? {};
+  const label = getNodeLabel(role, state, node);
+  const { repair, outcome } = mode.plan?.(role, state, node, label) ?? {};
   const veto = repair && role.mustStayDown?.(state, node);
   return {
-    claim: mode.claim(node),
+    claim: mode.claim(node, label),
     queries: [
       ...(status ? [status] : []),
       ...(mode.reads.includes('logs') ? listLogQueries(role, state, node) : []),
@@ -88,7 +93,7 @@ function buildCandidate<P extends Sampled>(
       const seen = gatherNodeFacts(role, facts, node);
       const { condition } = seen;
       if (!condition) return unanswered(mode.prior, seen.host);
-      const fromHost = mode.assess({ ...seen, condition }, `the host shows ${node} ${condition.description}`);
+      const fromHost = mode.assess({ ...seen, condition }, `the host shows ${label} ${condition.description}`);
       const found = refinement?.assess?.(fromHost, seen, facts) ?? fromHost;
       return veto && found.status === 'supported'
         ? supported(found.confidence, `${veto.reason}; ${found.because}`, { for: [...found.for, facts.stateId] })

@@ -11,16 +11,16 @@ export const stopped: ProcessMode = {
   id: 'stopped-by-request',
   title: 'the process was stopped on purpose',
   advice: 'Ask the operator who stopped the node to start it, or open a maintenance window.',
-  claim: (node) => `${node} was stopped on purpose`,
+  claim: (_, label) => `${label} was stopped on purpose`,
   reads: [],
   prior: 0.2,
   assess: ({ host, condition }, shown) =>
     condition.kind === 'stopped' ? supported(0.97, shown, { for: [host.id] }) : refuted(shown, { against: [host.id] }),
-  plan: (_role, _state, node) => ({
+  plan: (_role, _state, _node, label) => ({
     outcome: {
       conclusion: 'expected',
       expectation: 'planned-stop',
-      why: `${node} was stopped by request; the operator who stopped it should restart it`,
+      why: `${label} was stopped by request; the operator who stopped it should restart it`,
     },
   }),
 };

@@ -568,7 +568,7 @@ describe('the model input', () => {
       }),
     );
     const messageText = getLastMessageText(api?.requests[0] as ReceivedModelRequest);
-    expect(messageText).toContain('- planned-stop lamp-1: ana pulled the plug');
+    expect(messageText).toContain('ALSO OBSERVED in e1\n- ana pulled the plug');
     expect(messageText).toContain('OTHER OPEN TICKETS\n- lamps/3 about lamp-2');
     expect(messageText).toContain('NOT CARRIED OUT\n- not transient: it is dark');
   });

@@ -84,12 +84,21 @@ describe('the instructions', () => {
 
   it.each<[string, object, Partial<ReasonerInput>]>([
     ['NOT CARRIED OUT', {}, { refusals: ['not a read'] }],
+    ['control-unit start', {}, { expected: [{ kind: 'planned-stop', target: 'lamp-1', reason: '' }] }],
     ['OTHER OPEN TICKETS', {}, { others: [{ ticket: ticketId('lamps', 3), target: 'lamp-2' }] }],
     ['on every node that has it', { differences: [{ kind: 'setting' }] }, {}],
   ])('mention "%s" only where it applies', async (text, comparison, input) => {
     const prompt = await build({}, ['hall']);
     expect(await instruct(prompt)).not.toContain(text);
     expect(await instruct(prompt, comparison, input)).toContain(text);
+  });
+
+  it('refer to no refusal after a plan that ran, and give the paths of the knowledge API', async () => {
+    const cause = { class: 'burnt-out', target: 'lamp-1' };
+    const proposals = [{ number: 1, title: 'change it', cause, ruling: null, end: 'ran', note: '' } as const];
+    const text = await instruct(await build({}, ['hall']), {}, { proposals });
+    expect(text).not.toContain('NOT CARRIED OUT');
+    expect(text).toContain('/search?q=');
   });
 
   it('name no step of a ticket while the queries of a question are running', () => {

@@ -32,7 +32,11 @@ describe('expected conditions', () => {
     const stopped = buildKilledStatus({ stoppedByRequest: true, exitCode: 0, signal: null });
     const store = withStore(healthy(), 'tikv-2', { reach: REFUSED, witness: stopped });
     expect(listExpectations(store)).toEqual([
-      { kind: 'planned-stop', target: 'tikv-2', reason: 'tikv-2 exited with code 0, stopped by request' },
+      {
+        kind: 'planned-stop',
+        target: 'tikv-2',
+        reason: 'tikv-2 exited with code 0, stopped by request at 2026-11-30 13:59 UTC',
+      },
     ]);
     expect(kinds(withPd(store, 'pd-0', { witness: stopped }))).toEqual(['planned-stop tikv-2', 'planned-stop pd-0']);
     expect(kinds(withStore(healthy(), 'tikv-2', { witness: NO_RESPONSE }))).toEqual([]);
