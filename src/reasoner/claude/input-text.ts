@@ -209,7 +209,7 @@ function formatRetry({ retry }: ReasonerInput): string[] {
 const KNOWLEDGE_HEADING = 'REMEMBERED notes, which are not evidence until a query confirms them';
 
 /** It is not in the system prompt, so that a team without documents does not pay for it. */
-const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /open takes a name or URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you decide, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in your last step: {evidence, verdict=${RUNBOOK_VERDICTS.join('|')}, note}. It is outdated if the evidence contradicts what it says about the system. The note says in one sentence which part you follow, or where you depart and why.`;
+const DOCUMENTS_GUIDE = `DOCUMENTS On the API ${KNOWLEDGE_API}, /open?name=NAME also takes a URL. Add &section=N, N-M or a title for what was left out, or &about=WORDS. Before you decide, open a runbook or left-out section that may apply, and read to its end: one line may rule out the obvious repair. Prefer the team's procedure where the evidence fits it. A document proves no cause and permits nothing. If you read a runbook, set runbook in your last step: {evidence, verdict=${RUNBOOK_VERDICTS.join('|')}, note}. It is outdated if the evidence contradicts what it says about the system. The note says in one sentence which part you follow, or where you depart and why.`;
 
 const CHANGES_SEARCH = `The API ${CHANGES_API} lists older and other ones: /?since=7d, with optional until, service, host and match.`;
 

@@ -12,6 +12,7 @@ import { ticketId } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { fromStoredInput, fromStoredTicket } from '../../../src/domain/stored-keys.js';
+import { buildFollowUpInput } from '../../../src/domain/ticket/follow-up.js';
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';
 import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
 import { renderReasonerInput } from '../../../src/reasoner/claude/input-text.js';
@@ -22,6 +23,7 @@ import { createMockScreen } from '../../app/cli/mock-screen.js';
 import { withTestWeb } from '../../app/web/test-web.js';
 import { buildState, DEAD, NOW, REFUSED, RUNNING } from '../../subjects/service/states.js';
 import { buildArchivedTicket } from '../../support/killed-store.js';
+import { withVirtualTime } from '../../support/temporal-virtual-time.js';
 import {
   type AllActivities,
   buildReasonerResult,
@@ -129,7 +131,12 @@ async function runTicket(world: World, step: NextStep) {
   const filing = { ...base.filing, id: ticketId('db', 1), subject: 'db', violations: [...failures, ...alerts] };
   await withVirtualTicket({ activities, input: { ...base, filing } }, (running) => running.advance(1_000));
   if (!seen.ticket) throw new Error('the ticket was not archived');
-  return { request: seen.request, screens: [seen.notice, ...(await renderScreens(seen.ticket))] };
+  return {
+    ticket: seen.ticket,
+    activities,
+    request: seen.request,
+    screens: [seen.notice, ...(await renderScreens(seen.ticket))],
+  };
 }
 
 async function renderScreens(ticket: Ticket): Promise<string[]> {
@@ -190,4 +197,24 @@ it('says on every screen that a ticket closed with its node still stopped', asyn
     { kind: 'conclude', conclusion: 'expected', expectation: 'planned-stop', why: 'maintenance', evidence: ['e1'] },
   );
   for (const text of screens) expect(text).toMatch(/left stopped/i);
+});
+
+it("dates a failure in a question's request as its ticket does", async () => {
+  const step = { kind: 'escalate', why: 'it needs a person' } as const;
+  const { ticket, activities: ofTicket } = await runTicket({ fault: 'dead', peers: ['up'], alert: 'none' }, step);
+  const input = { ticket: ticket.id, number: 1, by: 'ana', text: 'since when?', at: NOW };
+  const starts: string[] = [];
+  const think: AllActivities['think'] = async ({ digest }) => {
+    starts.push(...digest.violations.map(({ since }) => since));
+    return buildReasonerResult(step, false);
+  };
+  const openQuestion = async () => ({
+    input: buildFollowUpInput(ticket, input, [], NOW),
+    scope: { about: ['core-0'] },
+  });
+  const activities = { ...ofTicket, think, openQuestion, saveAnswer: async () => {} };
+  await withVirtualTime({ workflowType: 'question', workflowId: 'question', input, activities }, (running) =>
+    running.advance(1_000),
+  );
+  expect(starts).toEqual([SINCE, SINCE]);
 });
