@@ -33,6 +33,7 @@ import { NAMESPACE } from '../instance/instance-handle.js';
 import { readRunningSettings } from '../instance/running-settings.js';
 import { buildWorkerSettings } from '../instance/start-worker.js';
 import { runInActivityContext } from '../replay/whatif/activity-context.js';
+import type { HostIndexes } from '../worker/host-indexes.js';
 import { openWorkerKnowledge } from '../worker/knowledge.js';
 import { protectConfiguredFiles } from '../worker/protected-files.js';
 import { buildSelfScope, createReadOnlyCheck } from '../worker/self-scope.js';
@@ -73,6 +74,7 @@ export interface Inquiry {
   readonly settings: WorkerSettings;
   readonly secrets: readonly string[];
   readonly subjectContexts: SubjectContexts;
+  readonly hostIndexes: HostIndexes;
   readonly evidence: EvidenceStore;
   readonly knowledge: KnowledgeBase;
   /** The home's log, which an inquiry only reads. */
@@ -103,7 +105,7 @@ export async function withInquiry<T>(
     ];
     const { list } = openChangeLog(openHomeStore(settings.stateDir), { known: secrets });
     const changeLog = { list, record: async () => false };
-    const { subjectContexts, close } = await openSubjectContexts(
+    const { subjectContexts, hostIndexes, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
       {
         evidence,
@@ -121,7 +123,7 @@ export async function withInquiry<T>(
       },
     );
     try {
-      return await useInquiry(createInquiry(settings, { subjectContexts, evidence, secrets, changeLog }));
+      return await useInquiry(createInquiry(settings, { subjectContexts, hostIndexes, evidence, secrets, changeLog }));
     } finally {
       await close();
     }
@@ -135,7 +137,7 @@ const MAX_OBSERVATIONS = 4;
 
 function createInquiry(
   settings: WorkerSettings,
-  deps: Pick<Inquiry, 'subjectContexts' | 'evidence' | 'secrets' | 'changeLog'>,
+  deps: Pick<Inquiry, 'subjectContexts' | 'hostIndexes' | 'evidence' | 'secrets' | 'changeLog'>,
 ): Inquiry {
   const getConfig = () => loadMedicConfig(settings.configFile);
   const getKnowledgeFolder = async () =>

@@ -8,7 +8,8 @@ import {
 import { MedicError } from '../../src/domain/errors.js';
 import type { Section } from '../../src/domain/render/card.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
-import { describeBasis, describeGaps, type RenderLimits, renderComparison } from '../../src/drift/compare/render.js';
+import { describeBasis, describeGaps, renderComparison } from '../../src/drift/compare/render.js';
+import type { RenderLimits } from '../../src/drift/compare/render-limits.js';
 import { type Inquiry, withInquiry } from '../ask/inquiry.js';
 import type { CliOptions } from './cli-options.js';
 import { resolveConfigFile } from './config-file.js';
@@ -51,7 +52,10 @@ async function compareNode(inquiry: Inquiry, subject: string, node: string): Pro
 
 function buildSections(comparison: Comparison): readonly Section[] {
   const { node, host, process } = comparison;
-  const { errors, paths, differences, related, nextDoor, processes, notChecked } = renderComparison(comparison, LIMITS);
+  const { errors, paths, differences, related, hosts, nextDoor, processes, notChecked } = renderComparison(
+    comparison,
+    LIMITS,
+  );
   const gaps = describeGaps(comparison);
   const hasBasis = comparison.snapshotAt !== null || comparison.peers.length > 0;
   const isCutShort = getInterruption(comparison) !== null;
@@ -63,6 +67,7 @@ function buildSections(comparison: Comparison): readonly Section[] {
     ['errors', [...errors, ...paths]],
     ['differs', [...caveat, ...(differences.length === 0 ? none : differences)]],
     ['elsewhere', related],
+    ['hosts', hosts],
     ['next door', nextDoor],
     ['processes', processes],
     ['unchecked', notChecked],

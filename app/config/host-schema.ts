@@ -74,6 +74,18 @@ export const HOST_FIELDS = {
     .describe(
       'Set to `false` to keep queries and snapshots from showing files that only root can read, except service logs. The default is `true`.',
     ),
+  excludePaths: z
+    .array(
+      z
+        .string()
+        .max(200)
+        .regex(/^\/[^*\p{Cc}]*(\*+[^*\p{Cc}]*){0,2}$/u, {
+          error: 'must be an absolute path with at most two `*`, such as `/etc/app/*.cache`',
+        }),
+    )
+    .max(100)
+    .optional()
+    .describe("Files and folders to leave out of Medic's index of the host, such as `/etc/app/*.cache`."),
   systemd: z
     .enum(['system', 'user'])
     .optional()

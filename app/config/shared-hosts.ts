@@ -32,6 +32,7 @@ const InventorySection = HostEntry.pick({
   autonomy: true,
   sudo: true,
   readAsRoot: true,
+  excludePaths: true,
   systemd: true,
 })
   .extend({
@@ -40,7 +41,13 @@ const InventorySection = HostEntry.pick({
     groups: z
       .record(
         z.string(),
-        HostEntry.pick({ environment: true, access: true, autonomy: true, readAsRoot: true }).describe('a group'),
+        HostEntry.pick({
+          environment: true,
+          access: true,
+          autonomy: true,
+          readAsRoot: true,
+          excludePaths: true,
+        }).describe('a group'),
       )
       .optional()
       .describe('Settings for the hosts of a group. A later group overrides an earlier one.'),
@@ -154,7 +161,15 @@ function readListed(file: string | undefined, { configFile, report }: HostContex
 /** `access` and `sudo` both say what Medic may do, so a layer that sets either replaces both. */
 function overlay(base: Layer, own: Layer): Layer {
   const { access: _access, sudo: _sudo, ...rest } = base;
-  return { ...((own.access ?? own.sudo) === undefined ? base : rest), ...own, ssh: { ...base.ssh, ...own.ssh } };
+  // A host's own exclusions add to those of its groups.
+  const excluded = base.excludePaths &&
+    own.excludePaths && { excludePaths: [...base.excludePaths, ...own.excludePaths] };
+  return {
+    ...((own.access ?? own.sudo) === undefined ? base : rest),
+    ...own,
+    ...excluded,
+    ssh: { ...base.ssh, ...own.ssh },
+  };
 }
 
 function parseHost(entry: Layer, path: YamlPath, { getEnvironment }: HostContext): KnownHost {

@@ -1,3 +1,4 @@
+import { INDEX_FOLDER } from '../../src/drift/host-index/store.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import { keepTrying, repeat } from '../../src/util/pause.js';
 import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
@@ -25,14 +26,18 @@ export function startBackgroundTasks(runtime: WorkerRuntime, components: Compone
   const tryReconcile = async () =>
     isOnDuty() && reconcile().catch((error) => warn(`failed to look for removed services: ${error}`));
   const getRetention = async () => (await getConfig()).retention;
-  const listFolders = () => [...subjects, ...listHostSnapshotFolders(settings)];
+  const listFolders = () => [...subjects, INDEX_FOLDER, ...listHostSnapshotFolders(settings)];
   const getRetentionOptions = () =>
     isOnDuty() ? { ...settings, subjects: listFolders(), tickets, getRetention, now } : null;
   // Shutdown does not wait for an Alertmanager or an inventory that is slow to answer.
   void followSilences(runtime, components, stopped);
   void inventory.run(stopped);
   return Promise.all([
-    keepHostSnapshots(activityDeps, (subject) => owners.isOwn(subject), stopped),
+    keepHostSnapshots(
+      { ...activityDeps, hostIndexes: components.hostIndexes },
+      (subject) => owners.isOwn(subject),
+      stopped,
+    ),
     monitors.isOnlyWorker ? tryReconcile() : repeat(RECONCILE_INTERVAL_MS, stopped, tryReconcile),
     ...[selfMonitor, activityDeps.deadline, settingsTracker, health, store].map((each) => each?.run(stopped)),
     enforceRetention(getRetentionOptions, log, stopped),

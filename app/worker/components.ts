@@ -195,6 +195,7 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
   return {
     subjects,
     graphs,
+    hostIndexes: contexts.hostIndexes,
     activityDeps,
     gate,
     monitoring,

@@ -1,4 +1,5 @@
 import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
+import type { HostIndex } from '../../src/drift/host-index/host-index.js';
 import { watchNodeChanges } from '../../src/drift/seen/watch.js';
 import { takeSnapshot } from '../../src/drift/snapshot/collect.js';
 import { advanceBaseline, openBaselineStore } from '../../src/drift/snapshot/store.js';
@@ -9,6 +10,7 @@ import { pause } from '../../src/util/pause.js';
 import { nullIfNotFound } from '../client/open-run.js';
 import { type ImplicitSubject, planImplicitSubjects } from '../config/implicit-subjects.js';
 import type { ActivityDeps } from './activities.js';
+import type { HostIndexes } from './host-indexes.js';
 import { openImplicitSubject } from './implicit-contexts.js';
 import { openJsonStore } from './json-store.js';
 import type { WorkerSettings } from './settings.js';
@@ -20,9 +22,7 @@ const INTERVAL_PER_HOST_MS = 30_000;
 const FIRST_ROUND_MS = 20_000;
 const ROUND_PAUSE_MS = 10 * 60_000;
 
-/** Lists the hosts that an alert could open a ticket for. */
 function listHosts(settings: WorkerSettings): ImplicitSubject[] {
-  if (settings.subjects.length > 0 && !settings.intake && !settings.pollsAlerts) return [];
   return [...planImplicitSubjects(settings).byName.values()].filter(
     ({ host }) => host && !host.container && host.transport !== 'none',
   );
@@ -33,9 +33,9 @@ const getPendingName = (subject: string): string => `${subject}.pending`;
 export const listHostSnapshotFolders = (settings: WorkerSettings): string[] =>
   listHosts(settings).flatMap(({ name }) => [name, getPendingName(name)]);
 
-/** Visits the known hosts that this worker owns, one at a time. Their snapshots are all that they cost until an alert fires. */
+/** Visits the known hosts that this worker owns, one at a time. That is all that they cost until an alert fires. */
 export async function keepHostSnapshots(
-  deps: ActivityDeps,
+  deps: ActivityDeps & { readonly hostIndexes: HostIndexes },
   isOwn: (subject: string) => boolean,
   signal: AbortSignal,
 ): Promise<void> {
@@ -45,9 +45,15 @@ export async function keepHostSnapshots(
     const hosts = listHosts(settings).filter(({ name }) => isOwn(name));
     const intervalMs = Math.max(MIN_INTERVAL_MS, hosts.length * INTERVAL_PER_HOST_MS);
     for (const host of hosts) {
+      if (signal.aborted || deps.areTicketsLate()) break;
+      const opened = openImplicitSubject(host, subjectContexts, { env: process.env, now });
+      const index = host.host && deps.hostIndexes.find({ ...opened.open, hostSettings: [host.host] }, host.host.name);
+      // The index is a history, and not a healthy state, so it is kept whatever alerts are firing.
+      if (opened.services.length === 0) await index?.keep(now() - hosts.length * INTERVAL_PER_HOST_MS);
+      const canHaveTickets = settings.subjects.length === 0 || settings.intake || settings.pollsAlerts;
       // A host is not known to be healthy while its alerts cannot be read.
       const isBlind = deps.selfMonitor.list().some(({ about }) => about === 'alerts');
-      if (signal.aborted || isBlind || deps.areTicketsLate()) break;
+      if (isBlind || !canHaveTickets) continue;
       const warn = (why: string) => log.warn({ subject: host.name }, why);
       await visitHost(host.name, {
         logSeen: openSeenLog(changeLog, { environment: host.environment, now, warn }),
@@ -57,7 +63,8 @@ export async function keepHostSnapshots(
         secrets,
         signal,
         now,
-        open: () => openImplicitSubject(host, subjectContexts, { env: process.env, now }),
+        index,
+        open: () => opened,
         readTickets: (subject) => dispatcher.read(subject).catch(nullIfNotFound),
       }).catch((error) => log.warn({ subject: host.name, error: String(error) }, 'failed to take a snapshot'));
     }
@@ -69,6 +76,7 @@ interface Visit extends Pick<ActivityDeps, 'secrets' | 'now'> {
   readonly intervalMs: number;
   readonly signal?: AbortSignal;
   readonly logSeen: LogSeen;
+  readonly index?: HostIndex;
   readonly warn: (why: string) => void;
   /** Opens the host, and lists the declared services on it. */
   open(): { readonly open: OpenSubject; readonly services: readonly string[] };
@@ -92,18 +100,20 @@ export async function visitHost(name: string, visit: Visit): Promise<void> {
   await memory.write({ atMs: now(), nextNumber });
   // A host's only service gets its alerts, and has snapshots of its own.
   if (services.length === 1) return;
+  const beganMs = now() - 1;
   const objects = openHomeStore(stateDir);
   const [healthy, pending] = [
     openBaselineStore(objects, name, open.hosts),
     openBaselineStore(objects, getPendingName(name), open.hosts),
   ];
   const nodes = open.subject.describeNodes?.(await open.observer.observe('vitals', signal)) ?? [];
-  const onReading = watchNodeChanges(name, { ...visit, objects, hosts: open.hosts });
+  const findIndex = () => visit.index;
+  const onReading = watchNodeChanges(name, { ...visit, findIndex, objects, hosts: open.hosts });
   for (const node of nodes.filter(({ isUp }) => isUp)) {
     const snapshot = await takeSnapshot(
       node,
-      { hosts: open.hosts, http: open.observer.http, secrets, onReading, now },
-      { signal },
+      { hosts: open.hosts, http: open.observer.http, secrets, findIndex, onReading, now },
+      { signal, hostFactsAfterMs: beganMs },
     );
     if (!snapshot) continue;
     const [baseline, waiting] = await Promise.all([healthy.read(node), pending.read(node)]);

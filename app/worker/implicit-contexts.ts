@@ -18,6 +18,7 @@ import type { ImplicitLayout } from '../../subjects/shared/implicit/state.js';
 import { readAlertChanges } from '../../subjects/shared/pods/observe/alert-changes.js';
 import { getMachineAddress, mapPhysicalMachines, openHosts } from '../config/hosts.js';
 import { type ImplicitSubject, planImplicitSubjects } from '../config/implicit-subjects.js';
+import type { HostIndexes } from './host-indexes.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
 import type { WorkerSettings } from './settings.js';
 import type { openSight } from './sight.js';
@@ -28,6 +29,7 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> &
     readonly env: Env;
     readonly changeLog: ChangeLog;
     readonly isOnDemand?: true;
+    readonly hostIndexes: HostIndexes;
     readonly addSight: ReturnType<typeof openSight>['add'];
   };
 
@@ -91,7 +93,13 @@ export class EstateContexts extends Map<string, SubjectContext> {
     const logSeen = deps.isOnDemand
       ? undefined
       : openSeenLog(deps.changeLog, { environment, now: deps.now, warn: deps.warn });
-    const compared = openDrift(attach(own, { contribution: access }), { ...deps, logSeen, onWarnings: undefined });
+    const sight = deps.hostIndexes.openSight(this, name, { hosts: own.hosts, hostSettings: hosts });
+    const compared = openDrift(attach(own, { contribution: access }), {
+      ...deps,
+      sight,
+      logSeen,
+      onWarnings: undefined,
+    });
     const open = deps.addSight(attachTools(compared, tools), { environment, hosts, private: isClosed });
     let reasoner: Promise<Reasoner> | undefined;
     return {

@@ -32,7 +32,10 @@ export async function lookNextDoor(
   const beganMs = performance.now();
   const ownMs = Promise.allSettled([ownRead]).then(() => performance.now() - beganMs);
   const own = getSubjectContext(contexts, service);
-  const related = await listRelated(contexts, graph, { service, host, since });
+  const hasRestarted = ({ subject }: SubjectContext) =>
+    Number(graph.get(subject.name).restartedAtMs >= Date.parse(since));
+  const related = await listRelated(contexts, graph, { service, host });
+  related.sort((a, b) => hasRestarted(b.context) - hasRestarted(a.context));
   if (related.length === 0) return undefined;
   const { isOpen } = surveyHosts(contexts, service);
   const limit = pLimit(LIMITS.atOnce);
@@ -58,9 +61,9 @@ export async function lookNextDoor(
     if (all.length === 0) unread.push(name);
     if (nodes.length > LIMITS.nodesEach) unread.push(`${nodes.length - LIMITS.nodesEach} more of ${name}`);
     await limit.map(nodes.slice(0, LIMITS.nodesEach), async (node) => {
-      const found = isOpen(context, node.host) && (await inTime(() => context.readChanges?.(node.name)));
-      if (!found) return void unread.push(`${name}/${node.name}`);
       const isSameHost = context.machines?.get(node.host) === own.machines?.get(host);
+      const found = isOpen(context, node.host) && (await inTime(() => context.readChanges?.(node.name, isSameHost)));
+      if (!found) return void unread.push(`${name}/${node.name}`);
       const startedAt = found.startedAt && found.startedAt >= since ? found.startedAt : null;
       // A restart puts an older edit into effect.
       const changes = found.changes.filter(
@@ -79,11 +82,11 @@ export async function lookNextDoor(
   return { since, changed, unchanged: unchanged.sort(), unread: unread.sort() };
 }
 
-/** The services that were seen to restart come first, and then the most closely related. */
-async function listRelated(
+/** The most closely related services come first. */
+export async function listRelated(
   contexts: SubjectContexts,
   graph: DependencyGraph,
-  { service, host, since }: NextDoorRequest,
+  { service, host }: Omit<NextDoorRequest, 'since'>,
 ) {
   const visible = new Map(listVisibleServices(contexts, service).map((context) => [context.subject.name, context]));
   if (visible.size === 0) return [];
@@ -105,7 +108,5 @@ async function listRelated(
       add(name, shared ? describeUse(name, shared) : 'same host', !shared);
     }
   for (const server of used) for (const name of listClients(server)) add(name, describeUse(name, server));
-  const hasRestarted = ({ subject }: SubjectContext) =>
-    Number(graph.get(subject.name).restartedAtMs >= Date.parse(since));
-  return [...found.values()].sort((a, b) => hasRestarted(b.context) - hasRestarted(a.context));
+  return [...found.values()];
 }

@@ -22,7 +22,11 @@ export async function announceWarnings(
   { outbox, now }: { readonly outbox: Outbox; readonly now: () => number },
 ): Promise<void> {
   const known = before.map(getChangeKey);
-  const fresh = describeRestartWarnings(warnings.filter((warning) => !known.includes(getChangeKey(warning))));
+  // The validator runs again after any change on the host, and may only repeat itself.
+  const isKnown = (warning: RestartWarning) =>
+    known.includes(getChangeKey(warning)) ||
+    before.some(({ node, line }) => node === warning.node && line === warning.line);
+  const fresh = describeRestartWarnings(warnings.filter((warning) => !isKnown(warning)));
   const [about, at] = [`restart-${subject}`, instant(now())];
   const notice = { event: `${about}-${at}`, kind: 'warning', about, at, ticket: null, severity: 'high' } as const;
   if (fresh.length > 0)

@@ -43,6 +43,7 @@ import { attachPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
 import { createAlertCheck } from './alert-hold.js';
 import { openDependencies } from './dependencies.js';
+import { HostIndexes } from './host-indexes.js';
 import { EstateContexts } from './implicit-contexts.js';
 import { limitWriteWait, openJsonStore } from './json-store.js';
 import { lookNextDoor } from './next-door.js';
@@ -54,6 +55,7 @@ import type { WorkerSettings } from './settings.js';
 import { openSight } from './sight.js';
 
 export interface OpenSubjectContexts {
+  readonly hostIndexes: HostIndexes;
   readonly subjectContexts: ReadonlyMap<string, SubjectContext>;
   /** The graph of each configured service's environment, by service. */
   readonly graphs: ReadonlyMap<string, DependencyGraph>;
@@ -105,8 +107,16 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   const addSight: typeof sight.add = (...args) => sight.add(...args);
   const shareReads = createLoginPool();
   const dependencies = openDependencies(subjects, { ...deps, stateDir: snapshotDir });
+  const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
+  const hostIndexes = new HostIndexes(settings, {
+    ...deps,
+    objects: openHomeStore(snapshotDir),
+    signal: closing.signal,
+  });
   const subjectContexts = new EstateContexts(settings, {
     ...deps,
+    hostIndexes,
     addSight,
     objects: openHomeStore(snapshotDir),
     limit: limitSnapshots,
@@ -221,6 +231,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       interval,
       objects: state.objects,
       limit: limitSnapshots,
+      sight: hostIndexes.openSight(subjectContexts, name, { hosts: open.hosts, hostSettings: config?.hosts }, graph),
       lookNextDoor:
         graph &&
         ((host, since, ownRead) => lookNextDoor(subjectContexts, graph, { service: name, host, since }, ownRead)),
@@ -301,8 +312,6 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   for (const context of await Promise.all([...(labDir === null ? [] : [openLab(labDir, first)]), ...opening]))
     add(context);
 
-  const closing = new AbortController();
-  setMaxListeners(0, closing.signal);
   const replaced = new Set<Promise<unknown>>();
   const inTurn = pLimit(1);
   async function reopen(name: string, state: OwnState): Promise<void> {
@@ -318,10 +327,12 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
 
   return {
     subjectContexts,
+    hostIndexes,
     graphs: dependencies.graphs,
     reopen: (name, given) => inTurn(reopen, name, openOwnState(given)),
     followHosts() {
       sight = openSight(settings, env);
+      hostIndexes.forget();
       subjectContexts.followHosts(sight.findOtherHosts);
     },
     async close() {

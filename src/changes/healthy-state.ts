@@ -15,7 +15,7 @@ import type { Differences } from './kinds/kind.js';
 import { CHANGE_KINDS } from './kinds.js';
 
 type Observer = OpenSubject['observer'];
-type Paths = Partial<Pick<ChangeSite, 'realPath' | 'realTo' | 'dataDirs'>>;
+type Paths = Partial<Pick<ChangeSite, 'realPath' | 'realTo' | 'dataDirs' | 'restored'>>;
 
 export type HealthyComparison = Pick<Comparison, 'differences'> &
   Partial<Pick<Comparison, 'dependencies' | 'processes' | 'canReload'>>;
@@ -41,6 +41,7 @@ export const listHealthyLines = (change: Change, site: Paths, differences: reado
 
 /** True only if the change does nothing but revert one of the node's `differences`. */
 export function restoresHealthyValue(change: Change, site: Paths, differences: readonly Difference[]): boolean {
+  if (site.restored?.isUnproven) return false;
   const found: Differences = {
     all: differences,
     own: listAtPath(change, site, differences),

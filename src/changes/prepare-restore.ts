@@ -8,7 +8,7 @@ interface RestoreRequest extends HostChangeRequest, Pick<OpenSubject, 'planResto
   readonly isNamed: boolean;
 }
 
-/** Takes a file's content, or a link's target, from the node's healthy snapshot. No part of it comes from the plan. */
+/** Takes a file's content, or a link's target, from a snapshot or the host's index. No part of it comes from the plan. */
 export async function prepareRestore(
   path: string,
   request: RestoreRequest,
@@ -20,16 +20,18 @@ export async function prepareRestore(
   if ('pieces' in value)
     return reject('it defines a container: restart the node with `recreate`, this file and no edits');
   if (value.isSuperseded && request.isNamed) return reject('the node has been healthy with the current version');
+  if (value.remembered === 'previous' && request.isNamed)
+    return reject('its earlier version is not known to be healthy');
   const step = await prepareHostChange(
     'link' in value
       ? { ...request, change: { kind: 'set-symlink', path, to: value.link } }
-      : { ...request, restored: value.file },
+      : { ...request, restored: { ...value.file, ...(value.remembered === 'previous' && { isUnproven: true }) } },
     signal,
   );
   if ('code' in step || !step.change) return step;
   const note = value.isSuperseded ? '; the node itself has passed its checks with the current version too' : '';
   const diff = [
-    `as in the snapshot of ${value.at}${note}`,
+    value.remembered ? `as it was until ${value.at}` : `as in the snapshot of ${value.at}${note}`,
     ...step.change.diff,
     ...('diff' in value ? value.diff : []),
   ];

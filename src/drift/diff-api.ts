@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { Call } from '../domain/diagnosis/query.js';
 import {
   ALONE_SUFFIX,
@@ -9,6 +10,7 @@ import {
   parseComparisonBody,
 } from '../domain/drift/comparison.js';
 import type { ContainerReport } from '../domain/drift/container.js';
+import { type HostReport, parseHostReports } from '../domain/drift/host-changes.js';
 import type { Target } from '../domain/ids.js';
 import { isAlert, sortBySeverity, type Violation } from '../domain/monitor/violation.js';
 import { toOneLine } from '../domain/text/plain-text.js';
@@ -16,13 +18,9 @@ import { type HttpClassifier, READ } from '../policy/classifier.js';
 import type { Contribution } from '../subject/contribution.js';
 import type { Members, NodeDescription } from '../subject/members.js';
 import type { FactRequest } from './compare/comparer.js';
-import {
-  describeBasis,
-  describeGaps,
-  type RenderLimits,
-  renderComparison,
-  summarizeComparison,
-} from './compare/render.js';
+import { describeBasis, describeGaps, renderComparison, summarizeComparison } from './compare/render.js';
+import { listHostLines, summarizeHost } from './compare/render-hosts.js';
+import type { RenderLimits } from './compare/render-limits.js';
 import { parseFactKey } from './snapshot/snapshot.js';
 
 /** Records whether `medic service diff` was available when the cluster state was recorded. */
@@ -35,21 +33,21 @@ const RULES_VERSION = 'drift-7';
 
 const MAX_NODES_FOR_ALERT = 3;
 
-export const DIFF_USAGE = `the ${DIFF_API} API only has /nodes/NODE and /nodes/NODE?fact=KIND NAME`;
+export const DIFF_USAGE = `the ${DIFF_API} API only has /nodes/NODE, /nodes/NODE?fact=KIND NAME and /nodes/NODE?files=PATH`;
 
 /** A workload is named `kind/name`. */
 const NODE_PATH = /^\/nodes\/((deployment|statefulset|daemonset)\/)?[^/?]+$/;
 
 export function parseDiffPath(
   path: string,
-): ({ readonly node: Target; readonly isAlone?: true } & Partial<FactRequest>) | null {
+): ({ readonly node: Target; readonly isAlone?: true; readonly files?: string } & Partial<FactRequest>) | null {
   if (path.endsWith(ALONE_SUFFIX)) {
     const request = parseDiffPath(path.slice(0, -ALONE_SUFFIX.length));
     return request && { ...request, isAlone: true };
   }
   const isPeerCheck = path.endsWith(PEER_CHECK_SUFFIX);
-  const [, node, key, line, faulty] =
-    /^\/nodes\/((?:(?:deployment|statefulset|daemonset)\/)?[^/?]+)(?:\?fact=(.+?)(?:&line=(.+)|&faulty=(.+))?)?$/s.exec(
+  const [, node, key, line, faulty, files] =
+    /^\/nodes\/((?:(?:deployment|statefulset|daemonset)\/)?[^/?]+)(?:\?fact=(.+?)(?:&line=(.+)|&faulty=(.+))?|\?files=(.+))?$/s.exec(
       isPeerCheck ? path.slice(0, -PEER_CHECK_SUFFIX.length) : path,
     ) ?? [];
   try {
@@ -60,6 +58,7 @@ export function parseDiffPath(
       ...(fact && { fact }),
       ...(line && { line: decodeURIComponent(line) }),
       ...(faulty && { faulty: decodeURIComponent(faulty) }),
+      ...(files && { files: posix.resolve('/', decodeURIComponent(files)) }),
       ...(isPeerCheck && { isPeerCheck }),
     };
   } catch {
@@ -69,9 +68,15 @@ export function parseDiffPath(
 
 export const isDiffCall = (call: Call): boolean => call.kind === 'http' && call.api === DIFF_API;
 
-const render = (body: string, format: (comparison: Comparison) => string): string => {
+const render = (
+  body: string,
+  format: (comparison: Comparison) => string,
+  formatHosts: (reports: readonly HostReport[]) => string,
+): string => {
   const comparison = parseComparisonBody(body);
-  return comparison ? format(comparison) : body;
+  if (comparison) return format(comparison);
+  const reports = parseHostReports(body);
+  return reports ? formatHosts(reports) : body;
 };
 
 /**
@@ -111,8 +116,9 @@ export const contributeDiff = (): Contribution<unknown> => ({
   },
   ownsCall: isDiffCall,
   maskResponse: (_, body) => body,
-  describeResponse: (_, body) => render(body, summarizeComparison),
-  condenseResponse: (_, body) => render(body, condense),
+  describeResponse: (_, body) =>
+    render(body, summarizeComparison, (reports) => reports.slice(0, 1).map(summarizeHost).join()),
+  condenseResponse: (_, body) => render(body, condense, condenseHosts),
 });
 
 const CLASSIFIERS: readonly HttpClassifier[] = [
@@ -134,6 +140,8 @@ const EXCERPT_LIMITS: readonly RenderLimits[] = [
   { errors: 1, differences: 2, processes: 3, linesPerFile: 2, lineLength: 140 },
 ];
 
+const FULL_LIMITS: RenderLimits = { errors: 6, differences: 20, processes: 0, linesPerFile: 61, lineLength: 600 };
+
 const MAX_GAPS_CHARS = 200;
 
 /** Formats a node's differences from its healthy state in as much detail as fits in a ticket's evidence excerpt. */
@@ -145,10 +153,8 @@ function condense(comparison: Comparison): string {
     gaps === null ? [] : [`${toOneLine(gaps, MAX_GAPS_CHARS)}; a change that is not listed is not ruled out`];
   let text = '';
   for (const limits of EXCERPT_LIMITS) {
-    const { errors, paths, differences, configuration, related, nextDoor, processes, notChecked } = renderComparison(
-      comparison,
-      limits,
-    );
+    const { errors, paths, differences, configuration, related, hosts, nextDoor, processes, notChecked } =
+      renderComparison(comparison, limits);
     const heading = `process ${comparison.process}; ${describeBasis(comparison)}${account}`;
     text = [
       ...warning,
@@ -158,6 +164,7 @@ function condense(comparison: Comparison): string {
       ...differences,
       ...configuration,
       ...(related.length > 0 ? ['other nodes:', ...related] : []),
+      ...(hosts.length > 0 ? ['files on hosts:', ...hosts] : []),
       ...(nextDoor.length > 0 ? ['next door (SERVICE/NODE):', ...nextDoor] : []),
       ...(processes.length > 0 ? ['processes:', ...processes] : []),
       ...(dataDirs.length > 0 ? [toOneLine(`protected as data: ${dataDirs.join(', ')}`, limits.lineLength)] : []),
@@ -167,6 +174,11 @@ function condense(comparison: Comparison): string {
     if (Buffer.byteLength(text) <= MAX_COMPARISON_EXCERPT_BYTES) break;
   }
   return text;
+}
+
+function condenseHosts(reports: readonly HostReport[]): string {
+  const texts = [FULL_LIMITS, ...EXCERPT_LIMITS].map((limits) => listHostLines(reports, limits).join('\n'));
+  return texts.find((text) => Buffer.byteLength(text) <= MAX_COMPARISON_EXCERPT_BYTES) ?? texts.at(-1) ?? '';
 }
 
 const listContainerLines = (

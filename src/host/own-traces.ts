@@ -41,7 +41,7 @@ const READ_PROCESS = new RegExp(
 );
 /** The `sudo` and the shell that `READ_AS_ROOT` starts, and the snapshot script, whose command line is very long. */
 const SCRIPT_PROCESS =
-  /(?:^|[^:\s] +)(?:(?:sudo -n )?bash -s medic-read$|(?:timeout -k 1 \d+ )?bash --noprofile --norc -c (?:script=')?runner=)/;
+  /(?:^|[^:\s] +)(?:(?:sudo -n )?bash -s medic-read$|(?:timeout -k 1 \d+ )?bash --noprofile --norc -c (?:script=')?(?:runner|index_roots|index_files)=)/;
 /** A shell that only waits for a command. It has no terminal, and has used no CPU time. */
 const WAITING_SHELL = / \? .* (00:0)?0:00 bash --noprofile --norc( \/dev\/fd\/\d+)?$/;
 

@@ -22,6 +22,8 @@ export interface HostSettings {
    * @default true
    */
   readonly readAsRoot?: boolean;
+  /** Paths that the host's index leaves out, with whatever is under them. `*` and `?` are wildcards. */
+  readonly excludePaths?: readonly string[];
   /** The commands that may run as root below the level `repair`. They are derived from the service, not configured. */
   readonly grants?: readonly string[];
   /**

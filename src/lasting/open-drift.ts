@@ -15,6 +15,8 @@ import { NodeComparer } from '../drift/compare/comparer.js';
 import type { NodeInCluster } from '../drift/compare/related.js';
 import { serializeComparison } from '../drift/compare/serialize.js';
 import { contributeDiff, DIFF_USAGE, isDiffCall, parseDiffPath } from '../drift/diff-api.js';
+import { type HostSight, readOtherHosts, readOwnHost } from '../drift/host-index/host-reports.js';
+import { recallNeighbour, recallSecrets } from '../drift/host-index/unchanged.js';
 import { FaultSnapshots } from '../drift/recovery/watch.js';
 import { watchNodeChanges } from '../drift/seen/watch.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from '../drift/snapshot/keeper.js';
@@ -43,6 +45,7 @@ export interface DriftDeps
   readonly watch: Pick<WatchTimings, 'sampleMs'>;
   /** The time between two snapshots of a node, or `off` for none. If omitted, it depends on the number of nodes. */
   readonly interval?: number | 'off';
+  readonly sight?: HostSight;
   readonly lookNextDoor?: (host: string, since: Instant, ownRead: Promise<unknown>) => Promise<NextDoor | undefined>;
 }
 
@@ -56,7 +59,7 @@ const MIN_SPACING_MS = 6_000;
  * fault can take this long to make a health check fail.
  */
 const SETTLE_SAMPLES = 24;
-/** Number of polls (usually 30 seconds) between two looks at the times of a node's startup files. */
+/** Number of polls (usually 30 seconds) between two looks at a host's files. */
 const FILE_POLL_SAMPLES = 6;
 /** How far back a comparison looks for restarts and changes in other services. */
 const NEXT_DOOR_MS = 60 * 60_000;
@@ -80,13 +83,28 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const onSecrets = nodeSecrets.remember.bind(nodeSecrets);
   const settleMs = SETTLE_SAMPLES * watch.sampleMs;
   const getHash = () => openKeyedHash(deps.objects);
+  const sight = interval === 'off' ? undefined : deps.sight;
+  const findIndex = sight?.findIndex;
   const onReading =
-    logSeen && interval !== 'off' ? watchNodeChanges(subject.name, { ...deps, hosts, logSeen }) : undefined;
-  const shared = { getHash, hosts, http: observer.http, secrets, onSecrets, onReading, now, store, settleMs };
+    logSeen && interval !== 'off' ? watchNodeChanges(subject.name, { ...deps, hosts, findIndex, logSeen }) : undefined;
+  const shared = {
+    getHash,
+    findIndex,
+    hosts,
+    http: observer.http,
+    secrets,
+    onSecrets,
+    onReading,
+    now,
+    store,
+    settleMs,
+  };
   const restarts = new RestartWatch({
     ...deps,
     ...shared,
     signal: closing.signal,
+    service: subject.name,
+    isHostOpen: sight?.isOpen,
     findValidator: (node) => (last ? findValidator(subject, last.state, node) : null),
     getPollMs: (nodes) => Math.max(FILE_POLL_SAMPLES * watch.sampleMs, (nodes * MIN_SPACING_MS) / 10),
   });
@@ -140,9 +158,38 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     return deps.lookNextDoor?.(node.host, healthyAt && healthyAt > earliest ? healthyAt : earliest, ownRead);
   };
 
-  const readChanges = async (name: string) => {
-    const target = await findNode(name, closing.signal);
-    return target && comparer.readChanges(target, closing.signal);
+  // The tickets of one incident ask about the same neighbours at the same time.
+  const readOutline = cacheBriefly(
+    async (name: string) => {
+      const target = await findNode(name, closing.signal);
+      return target && comparer.readChanges(target, closing.signal);
+    },
+    watch.sampleMs,
+    now,
+  );
+
+  /** The comparison that asks reads its own host's network, so a node there that has not changed needs no read. */
+  const readChanges = async (name: string, isSameHost = false) => {
+    const state = isSameHost ? await readState(closing.signal) : undefined;
+    const node = isSameHost && describeNodes(state).find((one) => one.name === name && one.isUp);
+    const status = node ? subject.processStatus?.(state, name) : undefined;
+    const startedAt = status?.known && status.value.state === 'running' ? status.value.startedAt : null;
+    return (
+      (node && startedAt && (await recallNeighbour(node, startedAt, { ...shared, ...watch }))) || readOutline(name)
+    );
+  };
+
+  const readOthers = (host: string, ownRead: Promise<unknown>) =>
+    sight ? readOtherHosts(sight, { host, sinceMs: now() - NEXT_DOOR_MS, nowMs: now() }, ownRead) : [];
+
+  const listFiles = async (node: NodeDescription, path: string): Promise<HttpResult> => {
+    const ownRead = store
+      .read(node)
+      .then((baseline) => sight && readOwnHost(sight, { host: node.host, baseline, path, nowMs: now() }));
+    const [own, others] = await Promise.all([ownRead, path === '/' ? readOthers(node.host, ownRead) : []]);
+    if (!own) return toFailure(`Medic keeps no index of ${node.host} that this ticket may read`);
+    const body = serializeComparison({ hostChanges: [own, ...others] }, [...secrets, ...nodeSecrets.list(node.host)]);
+    return { status: 200, node: node.name, body };
   };
 
   const compare = async (target: ComparedNode, isAlone: boolean, signal?: AbortSignal): Promise<HttpResult> => {
@@ -151,13 +198,28 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
       return node ? addOwners(node, one, { hosts, now, secrets: [...secrets, ...nodeSecrets.list()], signal }) : one;
     };
     const ownRead = comparer.compare(target, signal, { isAlone, annotate });
-    const [result, nextDoor] = await Promise.all([ownRead, isAlone ? undefined : lookNextDoor(target.node, ownRead)]);
-    if ('failure' in result) return toFailure(result.failure);
-    const known = [result, ...(result.related ?? [])].flatMap(({ host }) => nodeSecrets.list(host ?? target.node.host));
-    const body = serializeComparison({ ...result, nextDoor, ...(target.canReload && { canReload: true }) }, [
-      ...secrets,
-      ...known,
+    const { host } = target.node;
+    const [result, nextDoor, others] = await Promise.all([
+      ownRead,
+      isAlone ? undefined : lookNextDoor(target.node, ownRead),
+      isAlone ? [] : readOthers(host, ownRead),
     ]);
+    if ('failure' in result) return toFailure(result.failure);
+    const own =
+      sight &&
+      !isAlone &&
+      (await readOwnHost(sight, { host, baseline: await store.read(target.node), comparison: result, nowMs: now() }));
+    const hostChanges = [...(own ? [own] : []), ...others];
+    const known = [result, ...(result.related ?? [])].flatMap(({ host }) => nodeSecrets.list(host ?? target.node.host));
+    const body = serializeComparison(
+      {
+        ...result,
+        nextDoor,
+        ...(hostChanges.length > 0 && { hostChanges }),
+        ...(target.canReload && { canReload: true }),
+      },
+      [...secrets, ...known],
+    );
     const response = { status: 200, node: result.node, body };
     const { path } = buildLoneDiffCall(result.node);
     for (const [key, one] of compared) if (key === path || !isRecent(one)) compared.delete(key);
@@ -178,6 +240,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
         node: null,
         ...notAvailable(`${request.node} is not on a host that Medic can access`),
       };
+    if (request.files) return listFiles(target.node, request.files);
     if (!request.fact) return compare(target, request.isAlone === true, signal);
     keeper.holdBaseline(request.node);
     const result = await comparer.checkFact(target, { ...request, fact: request.fact }, signal);
@@ -188,7 +251,11 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const readNewNodes = async (host: string) => {
     const nodes = describeNodes(last ? last.state : await observer.observe('vitals', closing.signal));
     const unread = nodes.filter((node) => node.host === host && !nodeSecrets.has(node));
-    await Promise.all(unread.map((node) => deps.limit(() => comparer.readSecrets(node, closing.signal))));
+    const read = async (node: NodeDescription) => {
+      const values = await recallSecrets(node, { ...shared, ...watch });
+      return values ? onSecrets(node, values) : deps.limit(() => comparer.readSecrets(node, closing.signal));
+    };
+    await Promise.all(unread.map(read));
   };
 
   return attach(open, {
@@ -220,7 +287,9 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     },
     async planRestoration(name, path, signal) {
       const target = await findNode(name, signal);
-      return target ? comparer.planRestoration(target, path, signal) : failure(`${name} has no snapshots`);
+      return target
+        ? comparer.planRestoration(target, path, sight?.isOpen(target.node.host) === true, signal)
+        : failure(`${name} has no snapshots`);
     },
     async listData(names, signal) {
       const nodes = describeNodes(last?.state ?? (await readState(signal))).filter(({ host }) => names.includes(host));
@@ -231,8 +300,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
       return toDataOwner(subject.name, await Promise.all(nodes.map(withStored)));
     },
     listNodes: async (signal) => describeNodes(await readState(signal)),
-    // The tickets of one incident ask about the same neighbours at the same time.
-    readChanges: cacheBriefly(readChanges, watch.sampleMs, now),
+    readChanges,
     hasRestarted: history && ((node) => history.hasRestarted(node)),
     listMissingSnapshots: () => keeper.listMissing(),
     listRestartWarnings: () => restarts.list(),

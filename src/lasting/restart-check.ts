@@ -3,6 +3,8 @@ import { shortenLine } from '../domain/drift/recorded.js';
 import type { RestartReview, RestartWarning } from '../domain/lasting/restart-warning.js';
 import { buildHunks } from '../drift/compare/hunks.js';
 import { listChangedLines } from '../drift/compare/render.js';
+import { type FileChange, toDifferences } from '../drift/host-index/differences.js';
+import { isNearby, listChangesSince } from '../drift/host-index/node-view.js';
 import { type CollectDeps, takeSnapshot } from '../drift/snapshot/collect.js';
 import type { SharingOptions } from '../drift/snapshot/host-wide.js';
 import { getFact, isChangedSinceStart, type Snapshot } from '../drift/snapshot/snapshot.js';
@@ -13,21 +15,28 @@ import { type Validation, type Validator, validate } from './validator.js';
 
 export interface RestartCheckDeps extends CollectDeps {
   readonly store: BaselineStore;
+  /** `false` if only the node's own files on a host may be shown. */
+  readonly isHostOpen?: (host: string) => boolean;
 }
 
-/** A running node, with what its validator says about the startup files that have changed under it. */
+/** A running node, with what its validator says about the files that have changed under it. */
 export interface Inspection {
   readonly snapshot: Snapshot;
   /** The node's latest healthy snapshot. */
   readonly healthy: Snapshot | null;
   readonly changed: readonly string[];
+  /** The other files on its host that have changed since it started, newest first. */
+  readonly others: readonly FileChange[];
+  readonly hostChangedAtMs: number;
   readonly validation: Validation;
+  /** Set if the validator was run for this inspection. */
+  readonly hasRun?: true;
 }
 
 export interface InspectOptions extends Pick<SharingOptions, 'signal' | 'patience' | 'hostFactsAfterMs'> {
   readonly validator: Validator | null;
   /** Returns true if exactly these files have already passed. */
-  readonly hasPassed?: (snapshot: Snapshot) => boolean;
+  readonly hasPassed?: (snapshot: Snapshot, hostChangedAtMs: number) => boolean;
 }
 
 const MAX_FILES = 3;
@@ -51,10 +60,19 @@ export async function inspectStartFiles(
   const baseline = await deps.store.read(node);
   const healthy = baseline && alignMasks(baseline.latest, snapshot);
   const changed = listChangedFiles(snapshot, healthy);
-  const found = { snapshot, healthy, changed };
-  if (changed.length === 0 || hasPassed?.(snapshot)) return { ...found, validation: { verdict: 'valid' } };
+  const index = deps.findIndex?.(node.host);
+  const hostChangedAtMs = index?.lastChangeMs ?? 0;
+  const startedAtMs = snapshot.process.startedAtMs ?? 0;
+  const hasHostChanged = hostChangedAtMs > Math.min(startedAtMs, Date.parse(healthy?.at ?? snapshot.at));
+  const files = hasHostChanged ? await index?.read(0) : undefined;
+  const isOpen = hasHostChanged && validator && deps.isHostOpen?.(node.host) !== false;
+  const isListed = (path: string) => !changed.includes(path) && (isOpen || isNearby(snapshot, path));
+  const others = files?.ok ? listChangesSince(files.value, Math.max(startedAtMs, files.value.sinceMs), isListed) : [];
+  const found = { snapshot, healthy, changed, others, hostChangedAtMs };
+  const hasChanged = changed.length > 0 || (validator ? hasHostChanged : others.length > 0);
+  if (!hasChanged || hasPassed?.(snapshot, hostChangedAtMs)) return { ...found, validation: { verdict: 'valid' } };
   if (!validator) return { ...found, validation: { verdict: 'unavailable', why: 'the service has no validator' } };
-  return { ...found, validation: await validate(validator, snapshot, { host, secrets, signal }) };
+  return { ...found, hasRun: true, validation: await validate(validator, snapshot, { host, secrets, signal }) };
 }
 
 /** File times are in whole seconds and ignore the target of a link, so the contents are compared too. */
@@ -80,12 +98,26 @@ export function selectHealthyPart({ snapshot, healthy, changed, validation }: In
 }
 
 export function buildWarning(node: string, inspection: Inspection): RestartWarning | null {
-  const { snapshot, healthy, changed, validation } = inspection;
+  const { snapshot, healthy, changed, others, validation } = inspection;
   if (validation.verdict !== 'invalid') return null;
   const edited = changed.filter((path) => hasOtherContent(path, snapshot, healthy));
-  const files = (edited.length > 0 ? edited : changed).slice(0, MAX_FILES).map((path) => {
-    const hunks = edited.includes(path) ? buildHunks(healthy?.lines[path] ?? null, snapshot.lines[path] ?? null) : [];
-    const lines = listChangedLines({ kind: 'file', name: path, healthy: '', current: '', basis: 'snapshot', hunks });
+  const compare = (path: string) => {
+    const hunks = buildHunks(healthy?.lines[path] ?? null, snapshot.lines[path] ?? null);
+    return {
+      path,
+      lines: listChangedLines({ kind: 'file', name: path, healthy: '', current: '', basis: 'snapshot', hunks }),
+    };
+  };
+  const listOthers = (isWanted: (path: string) => boolean) =>
+    others
+      .filter(({ path }) => isWanted(path))
+      .map((change) => ({ path: change.path, lines: toDifferences(change).flatMap(listChangedLines) }));
+  const closest = [
+    ...edited.map(compare),
+    ...listOthers((path) => isNearby(snapshot, path) || validation.line.includes(path)),
+  ];
+  const rest = [...listOthers(() => true), ...changed.map((path) => ({ path, lines: [] }))];
+  const files = (closest.length > 0 ? closest : rest).slice(0, MAX_FILES).map(({ path, lines }) => {
     const more = lines.length > MAX_LINES ? [`and ${lines.length - MAX_LINES} more lines`] : [];
     return { path, lines: [...lines.slice(0, MAX_LINES).map((line) => shortenLine(line, MAX_LINE_CHARS)), ...more] };
   });
@@ -99,9 +131,11 @@ export function listGaps(
   validator: Validator | null,
 ): RestartReview['notChecked'] {
   if (!inspection) return [{ node, why: 'its startup files could not be read' }];
-  const { changed, validation } = inspection;
-  const describe = (paths: readonly string[]) => `${paths.slice(0, MAX_FILES).join(', ')} changed after the start`;
-  if ('why' in validation) return [{ node, why: `${describe(changed)}, and ${validation.why}` }];
+  const { changed, others, validation } = inspection;
+  const describe = (paths: readonly string[]) =>
+    `${paths.slice(0, MAX_FILES).join(', ') || 'files on its host'} changed after the start`;
+  if ('why' in validation)
+    return [{ node, why: `${describe([...changed, ...others.map(({ path }) => path)])}, and ${validation.why}` }];
   const unread = changed.filter((path) => validator?.reads?.test(path) === false);
   return unread.length > 0 ? [{ node, why: `${describe(unread)}, which the validator does not read` }] : [];
 }

@@ -1,13 +1,13 @@
-import { posix } from 'node:path';
 import pLimit from 'p-limit';
 import type { Target } from '../domain/ids.js';
 import type { RestartReview, RestartWarning } from '../domain/lasting/restart-warning.js';
+import { getStamp } from '../drift/host-index/files.js';
+import type { HostIndex } from '../drift/host-index/host-index.js';
+import { hasSameStartFiles, toClaim } from '../drift/host-index/node-view.js';
 import { takeSnapshot } from '../drift/snapshot/collect.js';
-import { isInDataDir, type Snapshot } from '../drift/snapshot/snapshot.js';
-import { runAndCollect } from '../host/collect.js';
+import type { Snapshot } from '../drift/snapshot/snapshot.js';
 import type { NodeDescription } from '../subject/members.js';
 import type { SubjectStateStore } from '../subject/type.js';
-import { quote } from '../util/quote.js';
 import {
   buildWarning,
   inspectStartFiles,
@@ -18,6 +18,7 @@ import {
 import type { Validator } from './validator.js';
 
 export interface RestartWatchDeps extends RestartCheckDeps {
+  readonly service: string;
   readonly findValidator: (node: NodeDescription) => Validator | null;
   /** Limits the number of snapshots being taken at the same time, across all services. */
   readonly limit: (task: () => Promise<void>) => Promise<void>;
@@ -31,9 +32,8 @@ export interface RestartWatchDeps extends RestartCheckDeps {
 }
 
 const MAX_CONCURRENT_NODES = 6;
-const STAT_LIMITS = { timeoutMs: 8_000, maxBytes: 32 * 1024, canShareConnection: true, isPeriodic: true };
 
-/** Notices when a startup file changes under a running node, and asks the service's validator about it. */
+/** Follows the index of each node's host, and asks the service's validator after any change there. */
 export class RestartWatch {
   readonly #deps: RestartWatchDeps;
   readonly #warnings = new Map<Target, RestartWarning>();
@@ -41,6 +41,7 @@ export class RestartWatch {
   readonly #stamps = new Map<Target, string>();
   /** The contents and permissions with which each node last passed. */
   readonly #passed = new Map<Target, string>();
+  readonly #watched = new Map<Target, readonly string[]>();
   #nodes: readonly NodeDescription[] = [];
   #reported: readonly RestartWarning[] | null = null;
   #round: Promise<void> | null = null;
@@ -73,7 +74,9 @@ export class RestartWatch {
 
   /** Returns `null` if the node cannot be read, or if its files would not survive a restart. */
   async takeHealthySnapshot(node: NodeDescription, hostFactsAfterMs?: number): Promise<Snapshot | null> {
+    await this.#deps.findIndex?.(node.host)?.keep(hostFactsAfterMs);
     const inspection = await this.#inspect(node, hostFactsAfterMs);
+    this.#claim(node, inspection?.snapshot);
     return inspection && selectHealthyPart(inspection);
   }
 
@@ -93,13 +96,13 @@ export class RestartWatch {
   }
 
   async #poll(nodes: readonly NodeDescription[]): Promise<void> {
-    const { memory, findValidator, onWarnings, signal } = this.#deps;
-    const watched = nodes.filter((node) => node.isUp && findValidator(node));
+    const { memory, onWarnings, signal, now, getPollMs } = this.#deps;
+    const afterMs = now() - getPollMs(nodes.length);
     if (!this.#reported) {
       this.#reported = ((await memory?.read()) as readonly RestartWarning[] | null) ?? [];
       for (const one of this.#reported) if (!this.#passed.has(one.node)) this.#warnings.set(one.node, one);
     }
-    await pLimit(MAX_CONCURRENT_NODES).map(watched, (node) => this.#pollNode(node));
+    await pLimit(MAX_CONCURRENT_NODES).map(nodes, (node) => this.#pollNode(node, afterMs));
     const warnings = nodes.flatMap(({ name }) => this.#warnings.get(name) ?? []);
     // A service that does not answer lists no nodes, which clears nothing.
     if (signal.aborted || nodes.length === 0 || JSON.stringify(warnings) === JSON.stringify(this.#reported)) return;
@@ -108,13 +111,18 @@ export class RestartWatch {
     await memory?.write(warnings);
   }
 
-  async #pollNode(node: NodeDescription): Promise<void> {
-    const healthy = (await this.#deps.store.read(node))?.latest;
-    const stamp = healthy && (await this.#readStamp(node, healthy));
-    if (!healthy || !stamp) return;
-    const known = this.#stamps.get(node.name);
-    const isUnchanged =
-      known === undefined ? !this.#warnings.has(node.name) && isOlder(stamp, healthy) : known === stamp;
+  async #pollNode(node: NodeDescription, afterMs: number): Promise<void> {
+    const { findIndex, findValidator, store } = this.#deps;
+    const index = findIndex?.(node.host);
+    const hasValidator = findValidator(node) !== null;
+    // Entering a container costs more than all the rest, so it is done only for a validator.
+    if (!index || (!hasValidator && node.runner.kind === 'container' && node.runner.isHost)) return;
+    const paths = this.#watched.get(node.name) ?? this.#claim(node, (await store.read(node))?.latest);
+    if (!paths) return;
+    await index.poll(afterMs);
+    if (!hasValidator || !node.isUp) return;
+    const [known, stamp] = [this.#stamps.get(node.name), describeWatched(index, paths)];
+    const isUnchanged = known === undefined ? await this.#isAsStored(node, index) : known === stamp;
     if (isUnchanged) return void this.#stamps.set(node.name, stamp);
     await this.#deps.limit(async () => {
       const verdict = (await this.#inspect(node))?.validation.verdict;
@@ -122,21 +130,36 @@ export class RestartWatch {
     });
   }
 
+  /** Tells the host's index which paths are the node's, and returns them. */
+  #claim(node: NodeDescription, snapshot: Snapshot | null | undefined): readonly string[] | undefined {
+    if (!snapshot) return undefined;
+    const claim = structuredClone(toClaim(this.#deps.service, snapshot));
+    this.#deps.findIndex?.(node.host)?.claim(node.name, claim);
+    this.#watched.set(node.name, claim.files);
+    return claim.files;
+  }
+
+  async #isAsStored(node: NodeDescription, index: HostIndex): Promise<boolean> {
+    const healthy = (await this.#deps.store.read(node))?.latest;
+    if (!healthy || this.#warnings.has(node.name)) return false;
+    return index.lastChangeMs < Date.parse(healthy.at) && hasSameStartFiles(healthy, index);
+  }
+
   async #inspect(node: NodeDescription, hostFactsAfterMs?: number) {
     const { findValidator, signal } = this.#deps;
-    const hasPassed = (snapshot: Snapshot) => this.#passed.get(node.name) === describeStartFiles(snapshot);
+    const hasPassed = (snapshot: Snapshot, hostChangedAtMs: number) =>
+      this.#passed.get(node.name) === describeFiles(snapshot, hostChangedAtMs);
     const validator = findValidator(node);
     const inspection = await inspectStartFiles(node, { validator, hasPassed, signal, hostFactsAfterMs }, this.#deps);
     if (!inspection) return null;
-    const { snapshot, validation, changed } = inspection;
-    const hasRun = validator !== null && changed.length > 0 && !hasPassed(snapshot);
+    const { snapshot, validation, hasRun, hostChangedAtMs } = inspection;
     // The validator has seen other files than the snapshot if they changed in between.
-    if (hasRun && !(await this.#hasSameFiles(node, snapshot))) return null;
+    if (hasRun && inspection.changed.length > 0 && !(await this.#hasSameFiles(node, snapshot))) return null;
     const warning = buildWarning(node.name, inspection);
     if (warning) this.#warnings.set(node.name, warning);
     if (validation.verdict === 'valid') {
       this.#warnings.delete(node.name);
-      this.#passed.set(node.name, describeStartFiles(snapshot));
+      this.#passed.set(node.name, describeFiles(snapshot, hostChangedAtMs));
     }
     return inspection;
   }
@@ -144,31 +167,16 @@ export class RestartWatch {
   /** Returns `false` if the node cannot be read. A stamp would miss a file that is gone, or that only root can see. */
   async #hasSameFiles(node: NodeDescription, before: Snapshot): Promise<boolean> {
     const after = await takeSnapshot(node, this.#deps, { signal: this.#deps.signal });
-    return after !== null && describeStartFiles(after) === describeStartFiles(before);
-  }
-
-  /** One cheap command, without sudo. A file that it cannot see is still covered by the regular snapshots. */
-  async #readStamp({ host: name }: NodeDescription, snapshot: Snapshot): Promise<string | null> {
-    const host = this.#deps.hosts.get(name);
-    const command = `stat -Lc '%Z %z %s' -- ${listWatchedPaths(snapshot).map(quote).join(' ')} 2> /dev/null; echo end`;
-    const result = host && (await runAndCollect(host, { command, ...STAT_LIMITS }, this.#deps.signal));
-    return result?.outcome.exitCode === 0 ? result.output : null;
+    return after !== null && describeFiles(after) === describeFiles(before);
   }
 }
 
-/** A folder's time shows that a file was added to it. Folders in which the service itself writes are left out. */
-function listWatchedPaths(snapshot: Snapshot): readonly string[] {
-  const { startFiles, dataDirs } = snapshot.dependencies;
-  const busy = [...dataDirs, ...snapshot.logFiles.map((path) => posix.dirname(path))];
-  const folders = Object.keys(snapshot.listings).filter((path) => !busy.includes(path) && !isInDataDir(snapshot, path));
-  return [...startFiles, ...folders];
-}
+/** A file that only root can see is noticed at the next regular snapshot, which brings the index up to date. */
+const describeWatched = (index: HostIndex, paths: readonly string[]): string =>
+  JSON.stringify([index.lastChangeMs, ...paths.map((path) => getStamp(index.findClaimed(path)))]);
 
-/** Checks that no path changed later than the newest file in the snapshot. Both times are by the host's clock. */
-function isOlder(stamp: string, { inodes }: Snapshot): boolean {
-  const newestMs = Math.max(...Object.values(inodes).map(({ changedAtMs }) => changedAtMs));
-  return !stamp.split('\n').some((line) => Number.parseInt(line, 10) * 1000 > newestMs);
-}
-
-const describeStartFiles = ({ dependencies, facts, inodes }: Snapshot): string =>
-  JSON.stringify(dependencies.startFiles.map((path) => [path, facts[`file ${path}`], inodes[path]?.changedAtMs]));
+const describeFiles = ({ dependencies, facts, inodes }: Snapshot, hostChangedAtMs = 0): string =>
+  JSON.stringify([
+    hostChangedAtMs,
+    dependencies.startFiles.map((path) => [path, facts[`file ${path}`], inodes[path]?.changedAtMs]),
+  ]);

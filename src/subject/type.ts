@@ -116,7 +116,7 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   /** Lists the nodes on accessible hosts, from the monitor's last sample if that is recent. */
   listNodes?(signal?: AbortSignal): Promise<readonly NodeDescription[]>;
   /** Reads a node in outline, for the comparison of another service's node. Returns `null` if it cannot be read. */
-  readChanges?(node: Target): Promise<NeighbourChanges | null>;
+  readChanges?(node: Target, isSameHost?: boolean): Promise<NeighbourChanges | null>;
   /** Checks whether Medic has ever seen a node come up again with a new process. */
   hasRestarted?(node: NodeDescription): Promise<boolean>;
   /** Lists the healthy nodes of which no snapshot can be taken. */

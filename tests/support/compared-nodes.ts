@@ -7,6 +7,7 @@ import {
   setPeerCheck,
 } from '../../src/domain/drift/comparison.js';
 import { redact } from '../../src/domain/text/redact.js';
+import type { HostSight } from '../../src/drift/host-index/host-reports.js';
 import type { FactId } from '../../src/drift/snapshot/snapshot.js';
 import { listNodesWithSnapshots } from '../../src/drift/snapshot/store.js';
 import { openFolder } from '../../src/evidence/folder.js';
@@ -16,6 +17,7 @@ import { openDrift } from '../../src/lasting/open-drift.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 import type { NodeDescription } from '../../src/subject/members.js';
 import type { SubjectObserver } from '../../src/subject/observer.js';
+import type { OpenSubject } from '../../src/subject/type.js';
 import { definePlugin } from './diagnosis.js';
 import { until } from './until.js';
 
@@ -24,6 +26,7 @@ export interface ComparedNodesOptions {
   readonly dir: string;
   readonly hosts: ReadonlyMap<string, Host>;
   readonly nodes: readonly NodeDescription[];
+  readonly sight?: HostSight;
   readonly logSeen?: LogSeen;
   readonly http?: SubjectObserver<unknown>['http'];
 }
@@ -33,6 +36,7 @@ export interface ComparedNodesOptions {
  * says which nodes are up.
  */
 export interface ComparedNodes {
+  readonly open: OpenSubject;
   readonly subject: ServiceDefinition<unknown>;
   /** Reports every node as healthy, and waits until Medic has taken a snapshot of each node's files and settings. */
   takeSnapshots(): Promise<void>;
@@ -54,7 +58,7 @@ export interface ComparedNodes {
   close(): Promise<void>;
 }
 
-export function openComparedNodes({ dir, hosts, nodes, http, logSeen }: ComparedNodesOptions): ComparedNodes {
+export function openComparedNodes({ dir, hosts, nodes, http, logSeen, sight }: ComparedNodesOptions): ComparedNodes {
   let down: string | null = null;
   const subject = definePlugin({ describeNodes: () => nodes.map((node) => ({ ...node, isUp: node.name !== down })) });
   const observer = {
@@ -65,7 +69,16 @@ export function openComparedNodes({ dir, hosts, nodes, http, logSeen }: Compared
   const objects = openFolder(dir);
   const open = openDrift(
     { subject, observer, hosts, endpoints: () => ({}) },
-    { objects, logSeen, secrets: [], watch: { sampleMs: 5_000 }, limit: pLimit(2), now: Date.now, warn: () => {} },
+    {
+      objects,
+      sight,
+      logSeen,
+      secrets: [],
+      watch: { sampleMs: 5_000 },
+      limit: pLimit(2),
+      now: Date.now,
+      warn: () => {},
+    },
   );
   const compareOnce: ComparedNodes['compareOnce'] = async (node, { isUp }) => {
     down = isUp ? null : node;
@@ -74,6 +87,7 @@ export function openComparedNodes({ dir, hosts, nodes, http, logSeen }: Compared
     return JSON.parse(redact(body, { known: [] }).text);
   };
   return {
+    open,
     subject: open.subject,
     async takeSnapshots() {
       const hasAll = async () => {

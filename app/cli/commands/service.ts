@@ -40,6 +40,14 @@ export function addServiceCommands(parent: ParentCommand, { screen, done, run }:
     .addOption(jsonOption())
     .action(run(async () => (await import('../diff.js')).diff));
   service
+    .command('files <host> [path]')
+    .summary('List the files that Medic watches on a host')
+    .description('List the files that Medic watches on a host, what it keeps of each, and which services it validates')
+    .addOption(homeOption())
+    .addOption(configOption())
+    .addOption(jsonOption())
+    .action(run(async () => (await import('../watched-files.js')).watchedFiles));
+  service
     .command('ask <question>')
     .summary('Answer a question, such as "is it safe to restart db-1?"')
     .description('Investigate a question with read-only queries')

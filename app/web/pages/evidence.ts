@@ -1,6 +1,7 @@
 import { html } from 'hono/html';
 import { parse, stringify } from 'lossless-json';
 import { type Comparison, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
+import { type HostReport, parseHostReports } from '../../../src/domain/drift/host-changes.js';
 import { listProcessLines } from '../../../src/domain/drift/processes.js';
 import { formatUtcTime } from '../../../src/domain/render/format-time.js';
 import { capitalise, formatCountWithNoun } from '../../../src/domain/render/format-values.js';
@@ -13,6 +14,7 @@ import {
   listChangedLines,
 } from '../../../src/drift/compare/render.js';
 import { describeLogs, sortErrors } from '../../../src/drift/compare/render-errors.js';
+import { summarizeHost } from '../../../src/drift/compare/render-hosts.js';
 import { rankDifferences } from '../../../src/drift/rank/rank.js';
 import { API_PREFIX } from '../api/route.js';
 import type { FullEvidence, TicketDetail } from '../api/schemas.js';
@@ -32,6 +34,7 @@ export function renderEvidencePage(detail: TicketDetail, evidence: FullEvidence,
   const quotes = structuredSummary.facts.flatMap((fact) => (fact.evidence.includes(id) && fact.quote) || []);
   const isCited = (shown: string) => quotes.some((quote) => shown.includes(quote));
   const comparison = kind === 'diff' ? parseComparison(text) : null;
+  const hosts = kind === 'diff' && sanitizeForDisplay(parseHostReports(text));
   const state =
     kind === 'state' && events.find(({ type, lines }) => type === 'picture' && lines[0]?.startsWith(`${id} `));
   const output = () => renderOutput(indentJson(text), isCited, kind === 'log');
@@ -42,7 +45,9 @@ export function renderEvidencePage(detail: TicketDetail, evidence: FullEvidence,
           'Cluster state',
           html`${renderList([state.lines[0]?.slice(id.length + 1) ?? '', ...state.details])}${renderFold('raw', 'All values', output())}`,
         )
-      : output();
+      : hosts
+        ? html`<div class="stack">${hosts.map(renderHost)}</div>`
+        : output();
   return renderPage(
     { title: `${ticket} ${id}`, viewer, section: 'Tickets' },
     html`${renderBackLink(ticket)}
@@ -75,9 +80,30 @@ function renderComparison(comparison: Comparison, isCited: (line: string) => boo
   return html`<div class="stack">
 ${renderCard('Differences', html`${differences.length > 0 ? html`<ul class="plain">${differences}</ul>` : renderList([none])}<p class="dim mb-0">${capitalise(describeBasis(comparison))}.</p>`)}
 ${messages.length + scope.length > 0 && renderCard('Errors since it was last healthy', html`<ul class="plain">${messages}</ul>${scope}`)}
+${comparison.hostChanges?.map(renderHost)}
 ${comparison.processes && renderCard('Processes', renderList(listProcessLines(comparison.processes)))}
 ${notChecked.length > 0 && renderCard('Not checked', renderList(notChecked.map(({ what, why }) => `${what}: ${why}`)))}
 </div>`;
+}
+
+function renderHost(report: HostReport): Html {
+  const title = `Files on ${report.host}`;
+  if ('failure' in report) return renderCard(title, renderList([summarizeHost(report)]));
+  const { changes, omitted, written, gaps } = report;
+  const items = changes.map(
+    ({ text, lines, at }) =>
+      html`<li>${capitalise(text)} <span class="dim">${formatUtcTime(at)}</span>${renderDiff(lines)}</li>`,
+  );
+  const notes = [
+    `${summarizeHost(report)}${omitted > 0 ? `, of which ${omitted} are not shown` : ''}.`,
+    written.length > 0 &&
+      `Last written before that, with no earlier copy: ${written.map(({ path }) => path).join(', ')}.`,
+    gaps.length > 0 && `Not checked: ${gaps.join('; ')}.`,
+  ].filter(Boolean);
+  return renderCard(
+    title,
+    html`${items.length > 0 && html`<ul class="plain">${items}</ul>`}<p class="dim mb-0">${notes.join(' ')}</p>`,
+  );
 }
 
 const renderLine = (text: string, isCited: boolean, isFirstShown = false): Html =>

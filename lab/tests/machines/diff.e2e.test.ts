@@ -13,6 +13,7 @@ import type { NodeDescription } from '../../../src/subject/members.js';
 import { diagnose, RESTART as RESTART_STEP } from '../../../tests/src/drift/diagnose.js';
 import { openTestChangeLog } from '../../../tests/support/change-log.js';
 import { type ComparedNodes, openComparedNodes } from '../../../tests/support/compared-nodes.js';
+import { openTestIndex } from '../../../tests/support/host-index.js';
 import { getSharingSshConfigPath } from '../../machines/access.js';
 import { runInMachine } from '../../machines/machine-exec.js';
 import { startMachines } from '../../machines/machines.js';
@@ -93,9 +94,16 @@ describeMachines('comparing a node on a real machine', () => {
         }),
       );
     const logSeen = openSeenLog(changeLog, { environment: 'production', service: 'app', now: Date.now, warn() {} });
-    withSudo = openComparedNodes({ dir: join(dir, 'root'), hosts, nodes: describe(true), logSeen });
-    withoutSudo = openComparedNodes({ dir: join(dir, 'user'), hosts, nodes: describe(false).slice(0, 1) });
-    withoutSnapshots = openComparedNodes({ dir: join(dir, 'first-day'), hosts, nodes: describe(true) });
+    const see = (folder: string, mayUseRoot: boolean) => {
+      const index = openTestIndex(hosts.get('m1')!, join(dir, folder), { mayUseRoot });
+      return {
+        dir: join(dir, folder),
+        sight: { findIndex: () => index, isOpen: () => true, listOthers: async () => [] },
+      };
+    };
+    withSudo = openComparedNodes({ ...see('root', true), hosts, nodes: describe(true), logSeen });
+    withoutSudo = openComparedNodes({ ...see('user', false), hosts, nodes: describe(false).slice(0, 1) });
+    withoutSnapshots = openComparedNodes({ ...see('first-day', true), hosts, nodes: describe(true) });
     await Promise.all([withSudo.takeSnapshots(), withoutSudo.takeSnapshots()]);
   }, START_TIMEOUT_MS);
 
@@ -165,7 +173,7 @@ describeMachines('comparing a node on a real machine', () => {
     expect(dependencies.startFiles).not.toContain(`${folder}/limit.conf`);
   }, 60_000);
 
-  it("reports edits in the service's folder in /etc, and opens only its configuration files", async () => {
+  it("reports edits in the service's folder in /etc, and shows no bare secret", async () => {
     await run('cp -a /etc/app /tmp/app; sed -i s/0.4/0.0001/ /etc/app/app.conf; echo other-value > /etc/app/cookie');
     await run('echo "queues = 1" > /etc/app/conf.d/20-new.conf');
     const comparison = await withSudo.compare('n7001', { isUp: true });
@@ -175,6 +183,7 @@ describeMachines('comparing a node on a real machine', () => {
     expect(comparison.differences.toSorted((a, b) => a.name.localeCompare(b.name))).toMatchObject([
       { kind: 'file', name: '/etc/app/app.conf', hunks: [{ current: ['memory_limit = 0.0001'] }] },
       { kind: 'file', name: '/etc/app/conf.d/20-new.conf', healthy: null },
+      { kind: 'file', name: '/etc/app/cookie', current: expect.stringMatching(/^secret file/) },
     ]);
     expect(verdict).toBe('differs');
     expect(JSON.stringify(comparison)).not.toContain('other-value');

@@ -27,7 +27,8 @@ const editFile: HostKind<ChangeOf<'edit-file'>> = {
 const restoreFile: HostKind<ChangeOf<'restore-file'>> = {
   schema: z.strictObject({ kind: z.literal('restore-file'), path }),
   needs: 'host',
-  usage: 'puts back a changed or deleted file, or a link, exactly as it was when healthy. Prefer it to retyping.',
+  usage:
+    'puts back a changed or deleted file, or a link, exactly as it was when healthy, or else before its latest change. Prefer it to retyping.',
   replacesPath: true,
   restoresHealthy: () => true,
   script: (_, site) => buildRestorePart(site),

@@ -100,6 +100,8 @@ export interface DataOwner {
 
 /** How to rebuild a file. Lines that the host still has are copied there, so that no secret leaves it. */
 export interface RestoredFile extends Permissions {
+  /** Set if no node is known to have been healthy with this version. The policy then takes it for an edit. */
+  readonly isUnproven?: true;
   /** The state of the file that the pieces refer to. */
   readonly from: string;
   /** Each is a line of text, or a run of the current lines with the line ending to give them. */
@@ -108,7 +110,12 @@ export interface RestoredFile extends Permissions {
 }
 
 /** `isSuperseded` is set if the snapshot is of an earlier run, because the latest already has the current version. */
-export type Restoration = { readonly at: Instant; readonly isSuperseded?: true } & (
+export type Restoration = {
+  readonly at: Instant;
+  readonly isSuperseded?: true;
+  /** Set if it is from the host's index, and was replaced `at` that time. A `previous` version is not known to be good. */
+  readonly remembered?: 'healthy' | 'previous';
+} & (
   | { readonly link: string }
   /** A Compose or env file. */
   | { readonly pieces: RestoredFile['pieces']; readonly diff: readonly string[] }

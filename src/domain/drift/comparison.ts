@@ -3,6 +3,7 @@ import type { Call, HttpCall } from '../diagnosis/query.js';
 import type { Instant, Target } from '../ids.js';
 import type { FileOwner } from '../lasting/origin.js';
 import type { ContainerReport } from './container.js';
+import type { HostReport } from './host-changes.js';
 import type { ProcessTable } from './processes.js';
 
 /**
@@ -217,7 +218,7 @@ export interface Dependencies {
   readonly dataDirs: readonly string[];
   /** Paths besides `startFiles` and `dataDirs` that the process refers to or keeps open, such as logs. */
   readonly paths: readonly string[];
-  /** Files that are compared although nothing shows that the node reads them. Omitted if there are none. */
+  /** Files that differ, although nothing shows that the node reads them. Omitted if there are none. */
   readonly nearbyFiles?: readonly string[];
   readonly ports: readonly number[];
   /** The node's own `host:port` addresses, and those of the other members. */
@@ -234,6 +235,8 @@ export interface Comparison {
   readonly host: string | null;
   readonly at: Instant;
   readonly snapshotAt: Instant | null;
+  /** Set if files are compared with an earlier snapshot: the first of the node's latest healthy run. */
+  readonly filesAt?: Instant;
   readonly peers: readonly Target[];
   /** `failing` means that the process is not running, or has restarted repeatedly since it was last healthy. */
   readonly process: 'running' | 'failing' | 'unknown';
@@ -276,6 +279,8 @@ export interface Comparison {
   readonly unreadNodes?: readonly Target[];
   /** For people and the model. It is not ranked, and the rules neither blame nor revert it. */
   readonly nextDoor?: NextDoor;
+  /** What else has changed on the node's host, and then on other hosts. */
+  readonly hostChanges?: readonly HostReport[];
 }
 
 /** What has restarted or changed in the other services that share a host or a dependency with a node. */
@@ -346,6 +351,12 @@ export const ALONE_SUFFIX = '?scope=node';
 export function buildLoneDiffCall(node: Target): HttpCall {
   const call = buildDiffCall(node);
   return { ...call, path: call.path + ALONE_SUFFIX };
+}
+
+/** Builds the query for what has changed under a path on a node's host. For `/`, it also covers other hosts. */
+export function buildFilesCall(node: Target, path: string): HttpCall {
+  const call = buildDiffCall(node);
+  return { ...call, path: `${call.path}?files=${encodeURI(path)}` };
 }
 
 /** Returns a key that identifies which property of a node changed, such as `mode /etc/app.conf`. */

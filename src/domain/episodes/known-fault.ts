@@ -30,7 +30,7 @@ const MAX_READS = 12;
 export function showsSigns(call: Call): boolean {
   if (call.kind === 'shell') return /journalctl|\blogs?\b/.test(call.command);
   return call.api === DIFF_API
-    ? !call.path.includes('?fact=')
+    ? !/\?(fact|files)=/.test(call.path)
     : call.api === 'kubernetes' && /\blogs?\b/.test(call.path);
 }
 

@@ -30,6 +30,6 @@ export function describeRestartWarnings(warnings: readonly RestartWarning[]): re
     const nodes = warnings.filter((_, other) => keys[other] === keys[at]).map(({ node }) => node);
     const more = nodes.length > MAX_NAMED_NODES ? ` and ${nodes.length - MAX_NAMED_NODES} more` : '';
     const changes = files.map(({ path, lines }) => [path, ...lines.map((one) => `\`${one}\``)].join(' '));
-    return `${nodes.slice(0, MAX_NAMED_NODES).join(', ')}${more} would not survive a restart: \`${line}\`. Changed: ${changes.join('; ')}`;
+    return `${nodes.slice(0, MAX_NAMED_NODES).join(', ')}${more} would not survive a restart: \`${line}\`. Changed: ${changes.join('; ') || 'other files on its host'}`;
   });
 }

@@ -45,7 +45,7 @@ function listLostDataFiles({ current, baseline, peers }: CompareContext): readon
 }
 
 /** `unread` means that the current value is unknown. `no-reference` means that the healthy value is unknown. */
-type FactVerdict =
+export type FactVerdict =
   | { readonly outcome: 'differs'; readonly difference: Difference }
   | { readonly outcome: 'same' | 'unread' | 'no-reference' };
 

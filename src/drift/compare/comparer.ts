@@ -7,9 +7,17 @@ import {
   NETWORK_KINDS,
   type NeighbourChanges,
 } from '../../domain/drift/comparison.js';
-import { instant, type Target } from '../../domain/ids.js';
+import type { Target } from '../../domain/ids.js';
 import type { NodeDescription } from '../../subject/members.js';
 import { keepUpWith } from '../../util/stragglers.js';
+import { toDifferences } from '../host-index/differences.js';
+import {
+  compareIndexedFact,
+  isNearby,
+  listChangesSince,
+  mergeDifferences,
+  planIndexedRestoration,
+} from '../host-index/node-view.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
 import { type ErrorOptions, listErrors, listReadLogs } from '../snapshot/errors.js';
 import { parseSpaceUsers } from '../snapshot/host-facts.js';
@@ -21,7 +29,6 @@ import type { RunOptions } from '../snapshot/run-script.js';
 import {
   type FactId,
   getFact,
-  HOST_FILES,
   isChangedSinceStart,
   isInDataDir,
   PATH_KINDS,
@@ -31,6 +38,7 @@ import { type Baseline, type BaselineStore, mapBaseline } from '../snapshot/stor
 import { alignMasks } from '../snapshot/stored-masks.js';
 import { compareFact, listDifferences } from './compare.js';
 import { addConfigCheck } from './config-check.js';
+import { listConfigFiles } from './config-files.js';
 import { describeContainer } from './container.js';
 import { getContentFact } from './contents.js';
 import type { CompareContext } from './healthy-value.js';
@@ -175,12 +183,17 @@ export class NodeComparer {
     const startup = baseline && !context.isHealthy && getStartupPhase(collection, baseline.latest);
     const errorStart = this.#findErrorStart(node, collection, context);
     const unappliedFiles = snapshot.dependencies.startFiles.filter((path) => isChangedSinceStart(snapshot, path));
+    const differences = listAllDifferences(collection, context);
+    const nearbyFiles = differences.flatMap(({ kind, name }) =>
+      kind === 'file' && isNearby(snapshot, name) && !snapshot.dependencies.startFiles.includes(name) ? name : [],
+    );
     return {
       node: node.name,
       ...(node.label && { label: node.label }),
       host: node.host,
       at: snapshot.at,
       snapshotAt: baseline?.latest.at ?? null,
+      ...(baseline && baseline.atStart.at !== baseline.latest.at && { filesAt: baseline.atStart.at }),
       peers: peerNames,
       process: isFailing ? 'failing' : state === 'running' ? 'running' : 'unknown',
       ...(isFailing && isCrashLooping(collection, baseline) && { isCrashLooping: true }),
@@ -188,17 +201,21 @@ export class NodeComparer {
       startedAt: state === 'running' && startedAtMs ? new Date(startedAtMs - clock.offsetMs).toISOString() : null,
       dependencies: {
         ...mergeDependencies(snapshot, (baseline ?? peers[0])?.latest),
+        ...(nearbyFiles.length > 0 && { nearbyFiles }),
         peerAddresses: others.slice(0, MAX_PEER_ADDRESSES),
       },
       errors: listErrors(collection, { ...errorStart, isFailing, secrets }),
       logs: listReadLogs(collection, errorStart),
       ...(errorStart.failingSinceMs !== undefined && { hasFailureStart: true }),
-      differences: listDifferences(context),
+      differences,
       ...(snapshot.container && { container: describeContainer(context, collection.records) }),
       processes: buildProcessTable(collection, baseline?.latest),
       ...(notices.length > 0 && { notices }),
       notChecked: [
         ...notChecked,
+        ...(collection.hostFiles?.ok === false
+          ? [{ what: 'other configuration files', why: collection.hostFiles.why }]
+          : []),
         ...listUnreadFiles(collection, context),
         ...listBaselineGaps(collection, baseline),
         ...unreadPeers.map((name) => ({ what: `differences from ${name}`, why: 'it was slow or could not be read' })),
@@ -234,7 +251,7 @@ export class NodeComparer {
       part: NETWORK_PART.includes(fact.kind) ? 'network' : 'node',
     });
     const { current, baseline, isHealthy } = context;
-    const verdict = compareFact(fact, context);
+    const verdict = await this.#compareFact(target.node, fact, context);
     const key = getDifferenceKey(fact);
     // Be more lenient with a healthy peer that is read only for comparison. It passes even if the expected value is
     // unknown, or if it does not use the file being checked.
@@ -255,11 +272,32 @@ export class NodeComparer {
     return { failure: collection.failure ?? reason };
   }
 
-  async planRestoration(target: NodeInCluster, path: string, signal?: AbortSignal) {
-    const options = { fact: { kind: 'file', name: path }, patience: 'full', part: 'node' } as const;
+  /** The host's index answers for a path that the snapshots do not have. */
+  async #compareFact(node: NodeDescription, fact: FactId, context: CompareContext) {
+    const { baseline, current } = context;
+    const verdict = compareFact(fact, context);
+    if (!baseline || !PATH_KINDS.includes(fact.kind) || ['same', 'differs'].includes(verdict.outcome)) return verdict;
+    const files = await this.#deps.findIndex?.(node.host)?.read();
+    return (files?.ok && compareIndexedFact(files.value, fact, baseline.atStart, current)) || verdict;
+  }
+
+  /** @param isHostOpen - `false` if only the node's own files may be shown. */
+  async planRestoration(target: NodeInCluster, path: string, isHostOpen: boolean, signal?: AbortSignal) {
+    const baseline = await this.#deps.store.read(target.node);
+    const isInSnapshot = baseline?.atStart.lines[path] ?? baseline?.latest.lines[path];
+    const files = isInSnapshot ? undefined : await this.#deps.findIndex?.(target.node.host)?.read();
+    const remembered = files?.ok && files.value.past[path] ? files.value : undefined;
+    const options = {
+      fact: { kind: 'file', name: path },
+      text: remembered && path,
+      patience: 'full',
+      part: 'node',
+    } as const;
     const { records, snapshot } = (await this.#read(target, signal, options)).collection;
     const current = { snapshot, realPath: records.all('real').get(path) ?? path, text: records.all('text').get(path) };
-    return planRestoration(path, await this.#deps.store.read(target.node), current);
+    const own = planRestoration(path, baseline, current);
+    if (own.ok || !remembered || !(isHostOpen || isNearby(snapshot, path))) return own;
+    return planIndexedRestoration(remembered, path, baseline?.atStart, current);
   }
 
   /** Reads a node's configuration only so that `onSecrets` receives its secrets. */
@@ -271,7 +309,12 @@ export class NodeComparer {
   async #read(
     target: NodeInCluster,
     signal?: AbortSignal,
-    { fact, part, patience }: { readonly fact?: FactId } & Pick<RunOptions, 'part' | 'patience'> = {},
+    {
+      fact,
+      text,
+      part,
+      patience,
+    }: { readonly fact?: FactId; readonly text?: string } & Pick<RunOptions, 'part' | 'patience'> = {},
   ): Promise<NodeReading> {
     const { node } = target;
     const baseline = await this.#deps.store.read(node);
@@ -287,7 +330,7 @@ export class NodeComparer {
     const [model] = baseline
       ? [baseline]
       : translatePeers([...(await findPeers(findFirst())).values()], describeIdentity(node));
-    const known = listKnownDependencies(model, { isOwn: baseline !== null, fact });
+    const known = listKnownDependencies(model, { isOwn: baseline !== null, fact, text });
     const readsSettings = !part || fact?.kind === 'setting';
     const options = { known, part, kind: fact?.kind, readsErrors: !part, readsSettings, patience, signal };
     const collecting = collect(node, options, this.#deps);
@@ -364,15 +407,18 @@ export class NodeComparer {
   }
 }
 
-const MAX_CONFIG_FILES = 40;
-
-/** Without a snapshot from before the fault, a file's age is the only sign of an edit. */
-const listConfigFiles = ({ snapshot, clock }: Collection): Comparison['configFiles'] =>
-  Object.entries(snapshot.inodes)
-    .filter(([path]) => snapshot.lines[path] && !HOST_FILES.includes(path))
-    .sort(([, a], [, b]) => b.modifiedAtMs - a.modifiedAtMs)
-    .slice(0, MAX_CONFIG_FILES)
-    .map(([path, { modifiedAtMs }]) => ({ path, writtenAt: instant(modifiedAtMs - clock.offsetMs) }));
+/** The snapshots have the files with which the node starts, and the host's index has the rest of its folders. */
+function listAllDifferences({ hostFiles }: Collection, context: CompareContext): readonly Difference[] {
+  const { current, baseline, isFailing } = context;
+  const own = listDifferences(context);
+  if (!baseline || !hostFiles?.ok) return own;
+  const changes = listChangesSince(hostFiles.value, Date.parse(baseline.atStart.at), (path) => isNearby(current, path));
+  return mergeDifferences(
+    own,
+    changes.flatMap((one) => toDifferences(one, isFailing)),
+    [current, baseline.atStart],
+  );
+}
 
 /** Lists the startup files whose content is unknown although the script gave no reason. */
 function listUnreadFiles({ failure, notChecked }: Collection, { current, baseline }: CompareContext) {

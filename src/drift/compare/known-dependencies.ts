@@ -14,10 +14,11 @@ const union = <T>(...lists: readonly (readonly T[] | undefined)[]): T[] => [
  *
  * @param options.isOwn - False if the snapshot is of another node, whose inode numbers mean nothing on this host.
  * @param options.fact - A property, such as a file's owner, to read even if the snapshot does not include it.
+ * @param options.text - A file whose text is needed too.
  */
 export function listKnownDependencies(
   baseline: Baseline | undefined,
-  { isOwn, fact }: { readonly isOwn: boolean; readonly fact?: FactId },
+  { isOwn, fact, text }: { readonly isOwn: boolean; readonly fact?: FactId; readonly text?: string },
 ): KnownDependencies {
   const snapshots = baseline ? [baseline.atStart, baseline.latest] : [];
   const paths = new Map(fact && [...PATH_KINDS, 'mount'].includes(fact.kind) ? [[fact.name, '']] : []);
@@ -34,6 +35,8 @@ export function listKnownDependencies(
     user: baseline?.latest.dependencies.user ?? null,
     workingDirectory: baseline?.latest.dependencies.workingDirectory ?? null,
     startFiles: union(...all.map(({ startFiles }) => startFiles)),
+    // Up to 0.5.0, a snapshot had the text of its nearby files itself.
+    texts: union(text ? [text] : [], ...all.map(({ nearbyFiles }) => nearbyFiles)),
     dataDirs: union(...all.map(({ dataDirs }) => dataDirs)),
     logFiles: union(...snapshots.map(({ logFiles }) => logFiles)),
     ports: union(...all.map(({ ports }) => ports)),

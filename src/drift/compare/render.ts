@@ -2,24 +2,19 @@ import { type Comparison, type Difference, getInterruption, type NamedPath } fro
 import { listProcessLines } from '../../domain/drift/processes.js';
 import { describeOwner } from '../../domain/lasting/origin.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
-import { formatAge } from '../../domain/text/age.js';
-import { escapeControls, toOneLine, truncateText } from '../../domain/text/plain-text.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
 import { rankDifferences } from '../rank/rank.js';
 import { describeSpaceUser, describeSyntaxError, hasRedactedChange, listOrigin } from '../rules/describe.js';
 import { getExposure, isSameChange } from '../rules/same-change.js';
 import { countSharedEnds } from './hunks.js';
 import { countErrors, describeLogs, renderErrors } from './render-errors.js';
+import { listHostLines } from './render-hosts.js';
+import { fitLine, formatAgo, type RenderLimits, take } from './render-limits.js';
 
-export interface RenderLimits {
-  readonly errors: number;
-  readonly differences: number;
-  readonly processes: number;
-  readonly linesPerFile: number;
-  readonly lineLength: number;
-}
-
-export function describeBasis({ snapshotAt, peers }: Comparison): string {
-  const parts = [...(snapshotAt ? [`its snapshot of ${snapshotAt.replace(/\.\d+Z$/, 'Z')}`] : []), ...peers];
+export function describeBasis({ snapshotAt, filesAt, peers }: Comparison): string {
+  const format = (at: string) => at.replace(/\.\d+Z$/, 'Z');
+  const files = filesAt ? ` (for files and the unit, that of ${format(filesAt)})` : '';
+  const parts = [...(snapshotAt ? [`its snapshot of ${format(snapshotAt)}${files}`] : []), ...peers];
   return parts.length === 0 ? 'no snapshot and no healthy peer to compare with' : `compared with ${parts.join(', ')}`;
 }
 
@@ -38,6 +33,7 @@ export function describeGaps(comparison: Comparison): string | null {
 export function summarizeComparison(comparison: Comparison): string {
   const { node, differences, notChecked } = comparison;
   const neighbours = [...new Set(comparison.nextDoor?.changed.map(({ service }) => service))];
+  const hosts = (comparison.hostChanges ?? []).flatMap((one) => ('changes' in one && one.changes[0] ? one.host : []));
   const [first] = rankDifferences(comparison);
   const gaps = describeGaps(comparison);
   const leadsWithGaps = gaps !== null && (!first || getInterruption(comparison) !== null);
@@ -50,6 +46,7 @@ export function summarizeComparison(comparison: Comparison): string {
     ...(neighbours.length > 0
       ? [`restarted or changed next door: ${take(neighbours, MAX_NAMED_GAPS).join(', ')}`]
       : []),
+    ...(hosts.length > 0 ? [`other files changed on ${take(hosts, MAX_NAMED_GAPS).join(', ')}`] : []),
   ];
   return `${node}: ${parts.join(', ')}${first ? `; first: ${describeDifference(first.difference)}` : ''}`;
 }
@@ -57,8 +54,7 @@ export function summarizeComparison(comparison: Comparison): string {
 /** Returns a comparison's sections as lines. Untrusted text from the host never appears at the start of a line. */
 export function renderComparison(comparison: Comparison, limits: RenderLimits) {
   const shorten = (line: string) => toOneLine(line, limits.lineLength);
-  // An edit must quote a line exactly, with its indentation.
-  const keepSpacing = (line: string) => truncateText(escapeControls(line).replaceAll('\n', ' '), limits.lineLength);
+  const keepSpacing = (line: string) => fitLine(line, limits);
   const differences = rankDifferences(comparison).map(({ difference, reasons }, at) => [
     shorten(`${at + 1}. ${describeDifference(difference)}`),
     ...take(listChangedLines(difference), limits.linesPerFile).map((line) => `   ${keepSpacing(line)}`),
@@ -83,13 +79,11 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits) {
     differences: take(differences, limits.differences).flat(),
     related: take(listRelatedLines(comparison), limits.differences).map(shorten),
     nextDoor: listNextDoorLines(comparison, limits).map(keepSpacing),
+    hosts: listHostLines(comparison.hostChanges ?? [], limits),
     processes: take(comparison.processes ? listProcessLines(comparison.processes) : [], limits.processes).map(shorten),
     notChecked: reasons.map((reason) => shorten(`- ${take(listUnchecked(reason), 6).join(', ')}: ${reason}`)),
   };
 }
-
-const formatAgo = (at: string, now: string): string =>
-  `${formatAge(Math.max(0, Date.parse(now) - Date.parse(at)))} ago`;
 
 function describeNamedPath({ path, isMissing, entries, volume }: NamedPath, now: string): string {
   const isFound = entries[0]?.path === path;
@@ -113,7 +107,9 @@ function listConfigurationLines({ configFiles = [], at: now }: Comparison, limit
   const files = configFiles.map(({ path, writtenAt }) =>
     Date.parse(now) - Date.parse(writtenAt) < RECENT_MS ? `${path} (written ${formatAgo(writtenAt, now)})` : path,
   );
-  return files.length > 0 ? [`configuration, newest first: ${take(files, limits.differences).join(', ')}`] : [];
+  return files.length > 0
+    ? [`known configuration files, newest first: ${take(files, limits.differences).join(', ')}`]
+    : [];
 }
 
 function listNextDoorLines({ nextDoor, at: now }: Comparison, limits: RenderLimits): readonly string[] {
@@ -133,7 +129,7 @@ function listNextDoorLines({ nextDoor, at: now }: Comparison, limits: RenderLimi
     names.length > 0 ? [`- ${label}: ${take(names, limits.differences).join(', ')}`] : [];
   return [
     ...take(changed, limits.errors).flat(),
-    ...list(`no restart or changed startup file seen since ${ago(nextDoor.since)}`, nextDoor.unchanged),
+    ...list(`no restart seen since ${ago(nextDoor.since)}`, nextDoor.unchanged),
     ...list('not checked', nextDoor.unread),
   ];
 }
@@ -161,9 +157,6 @@ function listRelatedLines(comparison: Comparison): readonly string[] {
     (text) => `- on ${all.flatMap((one) => (one.text === text ? one.node : [])).join(', ')}: ${text}`,
   );
 }
-
-const take = <T>(items: readonly T[], limit: number): readonly (T | string)[] =>
-  items.length <= limit ? items : [...items.slice(0, limit), `and ${items.length - limit} more`];
 
 const listOwnerLines = ({ name, managedBy }: Difference): readonly string[] => [
   ...(managedBy ? [describeOwner(name, managedBy)] : []),

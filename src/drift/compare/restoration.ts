@@ -7,7 +7,7 @@ import { getDigest, isVerbatim, withoutDigest } from '../snapshot/secrets.js';
 import { getFact, isBelow, type Snapshot } from '../snapshot/snapshot.js';
 import type { Baseline } from '../snapshot/store.js';
 
-interface CurrentFile {
+export interface CurrentFile {
   readonly snapshot: Snapshot;
   readonly realPath: string;
   /** As it is on the host. Nothing from it may be stored or shown. */
@@ -47,7 +47,7 @@ function restoreCompose(healthy: Snapshot, path: string, current: Snapshot): Res
 }
 
 /** Returns `null` if there is nothing to restore. */
-function restoreFrom(healthy: Snapshot, path: string, current: CurrentFile): Result<Restoration> | null {
+export function restoreFrom(healthy: Snapshot, path: string, current: CurrentFile): Result<Restoration> | null {
   const { snapshot, realPath } = current;
   const isRelinked = (name: string) =>
     getEntry(healthy, name)?.startsWith(LINK) && getEntry(snapshot, name) !== getEntry(healthy, name);

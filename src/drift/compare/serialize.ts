@@ -39,7 +39,7 @@ export function limitComparison(comparison: Comparison): Comparison {
  * If a redaction pattern would still match across JSON quotes or escapes, the punctuation inside the strings is written
  * as Unicode escapes.
  */
-export function serializeComparison(comparison: Comparison, known: readonly string[]): string {
+export function serializeComparison(comparison: Partial<Comparison>, known: readonly string[]): string {
   const redact = createRedactor(known);
   const text = JSON.stringify(comparison, (_, value: unknown) =>
     typeof value === 'string' ? redact(value).text : value,

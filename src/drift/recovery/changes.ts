@@ -3,6 +3,8 @@ import type { HostProcess, ProcessTable } from '../../domain/drift/processes.js'
 import type { NodeRecovery, UnitEvent } from '../../domain/drift/recovery.js';
 import { instant, msBetween } from '../../domain/ids.js';
 import { listDifferences } from '../compare/compare.js';
+import { toDifferences } from '../host-index/differences.js';
+import { isNearby, listChangesSince, mergeDifferences } from '../host-index/node-view.js';
 import type { Collection } from '../snapshot/collect.js';
 import { getFact, isInDataDir, type Snapshot } from '../snapshot/snapshot.js';
 import { alignMasks } from '../snapshot/stored-masks.js';
@@ -23,10 +25,10 @@ const MIN_BUSY_MS = 10_000;
 /** Lists what differs between the broken and the recovered node, except what a running service changes itself. */
 export function compareReadings(
   broken: Snapshot,
-  { snapshot: healthy, report }: Pick<Collection, 'snapshot' | 'report'>,
+  { snapshot: healthy, report, hostFiles }: Pick<Collection, 'snapshot' | 'report' | 'hostFiles'>,
   { toMs, offsetMs }: Period,
 ): Pick<NodeRecovery, 'differences' | 'notChecked'> {
-  const all = listDifferences({
+  const own = listDifferences({
     current: alignMasks(broken, healthy),
     baseline: { atStart: healthy, latest: healthy },
     peers: [],
@@ -36,6 +38,11 @@ export function compareReadings(
     moves: new Map(),
     clockOffsetMs: offsetMs,
   });
+  const changes = hostFiles?.ok
+    ? listChangesSince(hostFiles.value, Date.parse(broken.at), (path) => isNearby(healthy, path))
+    : [];
+  const indexed = changes.flatMap((one) => toDifferences({ ...one, before: one.after, after: one.before }));
+  const all = mergeDifferences(own, indexed, [broken, healthy]);
   const edits = all.flatMap(({ hunks = [] }) => hunks.flatMap((one) => [...one.healthy, ...one.current])).join('\n');
   const isConsequence = ({ kind, name, current, healthy: value }: Difference) => {
     if (kind === 'listener' || kind === 'lock' || kind === 'data') return true;
@@ -45,7 +52,8 @@ export function compareReadings(
     return getFact(current === null ? healthy : broken, { kind: 'owner', name }) === healthy.dependencies.user;
   };
   const isLate = ({ kind, name }: Difference) =>
-    kind === 'file' && (healthy.inodes[name]?.modifiedAtMs ?? 0) - offsetMs > toMs;
+    (kind === 'file' && (healthy.inodes[name]?.modifiedAtMs ?? 0) - offsetMs > toMs) ||
+    changes.some(({ path, atMs }) => path === name && atMs > toMs);
   return limitChanges(
     all.filter((one) => !isConsequence(one)),
     isLate,

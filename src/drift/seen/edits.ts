@@ -1,31 +1,22 @@
 import { posix } from 'node:path';
-import type { Hunk } from '../../domain/drift/comparison.js';
 import type { SeenChange } from '../../evidence/seen-changes.js';
-import { buildHunks, isInert } from '../compare/hunks.js';
+import { buildHunks } from '../compare/hunks.js';
 import { compareByKey } from '../keys/compare-keys.js';
 import { getFact, HOST_FILES, parseFactKey } from '../snapshot/snapshot.js';
-import { findTime, getRealPath, isSinceBefore, listNames, type Sighting } from './sighting.js';
-
-/** A deploy that copies files can change dozens. */
-const MAX_FILES = 5;
-const CODE = /\.(sh|py|[cm]?js|rb|pl|php|lua)$/;
-/** A name that a value follows. A word on its own, or before the padding of Base64, could be a secret. */
-const SETTING = /^\s*(?:export\s+)?([A-Za-z][\w.-]{0,59})(?:\s*[=:]\s*|\s+)[^=\s]/;
+import { describeTextEdit, limitEdits } from './describe-edits.js';
+import { findTime, getRealPath, isSinceBefore, type Sighting } from './sighting.js';
 
 /** Lists the edited text files, with the names of the settings that changed. Values are never included. */
 export function listEdits(sighting: Sighting, isSeparate: (path: string) => boolean): readonly SeenChange[] {
   const facts = [sighting.before, sighting.snapshot].flatMap((one) => Object.keys(one.facts).map(parseFactKey));
   const paths = [...new Set(facts.flatMap(({ kind, name }) => (kind === 'file' ? name : [])))].sort();
-  const edits = paths.filter(isSeparate).flatMap((path) => {
-    const change = describeEdit(sighting, path);
-    return change ? { path, change } : [];
-  });
-  const [first, ...rest] = edits.slice(MAX_FILES);
-  const more = first && `${listNames([first, ...rest].map(({ path }) => path))} also changed`;
-  return [
-    ...edits.slice(0, MAX_FILES).map(({ change }) => change),
-    ...(first && more ? [{ ...first.change, summary: more, isHostWide: false }] : []),
-  ];
+  const edits = paths
+    .filter((path) => isSeparate(path) && !sighting.isIndexed?.(getRealPath(sighting, path)))
+    .flatMap((path) => {
+      const change = describeEdit(sighting, path);
+      return change ? { path, change } : [];
+    });
+  return limitEdits(edits);
 }
 
 function describeEdit(sighting: Sighting, path: string): SeenChange | null {
@@ -63,15 +54,5 @@ function describeContent(sighting: Sighting, path: string): string | null {
   if (!earlier || !current) return 'was replaced';
   const unredacted = records.all('text').get(path);
   const byKey = compareByKey({ path, healthy: [earlier], current, unredacted, isFailing: false });
-  if (byKey.syntaxError) return `was edited, and is no longer valid ${byKey.syntaxError.format}`;
-  const hunks = byKey.hunks ?? buildHunks(earlier, current).filter((hunk) => !listLines(hunk).every(isInert));
-  if (hunks.length === 0) return null;
-  const keys = CODE.test(path) || current[0]?.startsWith('#!') ? [] : listKeys(hunks);
-  return keys.length > 0 ? `was edited: ${listNames(keys)}` : 'was edited';
+  return describeTextEdit(path, current, { ...byKey, hunks: byKey.hunks ?? buildHunks(earlier, current) });
 }
-
-const listLines = ({ healthy, current }: Hunk): readonly string[] => [...healthy, ...current];
-
-const listKeys = (hunks: readonly Hunk[]): readonly string[] => [
-  ...new Set(hunks.flatMap((hunk) => hunk.keys ?? listLines(hunk).flatMap((line) => SETTING.exec(line)?.[1] ?? []))),
-];

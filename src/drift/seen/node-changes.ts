@@ -6,9 +6,10 @@ import { isWithin } from '../../policy/classifiers/paths.js';
 import { isSameValue } from '../compare/healthy-value.js';
 import { parseManagerReport } from '../snapshot/process-facts.js';
 import { getFact, HOST_FILES, isInDataDir, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
+import { listNames } from './describe-edits.js';
 import { listEdits } from './edits.js';
 import { type FindPackages, listReplacedPrograms } from './packages.js';
-import { findTime, isSinceBefore, listNames, type Sighting } from './sighting.js';
+import { findTime, isSinceBefore, type Sighting } from './sighting.js';
 
 /** A first start this soon after a boot is part of it. */
 const BOOT_START_MS = 5 * 60_000;

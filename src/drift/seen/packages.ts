@@ -5,7 +5,8 @@ import { groupBy } from '../../util/group-by.js';
 import { buildShellScript } from '../../util/shell-file.js';
 import { Records } from '../snapshot/records.js';
 import { getFact, isInDataDir } from '../snapshot/snapshot.js';
-import { findTime, getRealPath, listNames, type Sighting } from './sighting.js';
+import { listNames } from './describe-edits.js';
+import { findTime, getRealPath, type Sighting } from './sighting.js';
 
 /** Returns `NAME VERSION` for each path that is known to belong to a package. */
 export type FindPackages = (paths: readonly string[]) => Promise<ReadonlyMap<string, string>>;

@@ -8,6 +8,8 @@ import type { Snapshot } from '../snapshot/snapshot.js';
 export interface Sighting extends Pick<Collection, 'snapshot' | 'clock' | 'records' | 'secrets'> {
   readonly node: NodeDescription;
   readonly before: Snapshot;
+  /** Checks whether the host's index logs a path's edits. */
+  readonly isIndexed?: (path: string) => boolean;
 }
 
 /** A snapshot has the time at which its reading ended. What changed during the reading may not be in it. */
@@ -28,8 +30,3 @@ export function findTime(sighting: Sighting, ...hostMs: (number | undefined)[]):
 
 /** Follows links. */
 export const getRealPath = ({ records }: Sighting, path: string): string => records.all('real').get(path) ?? path;
-
-const MAX_NAMES = 6;
-
-export const listNames = (names: readonly string[]): string =>
-  names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '');

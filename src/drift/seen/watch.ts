@@ -10,7 +10,7 @@ import { alignMasks } from '../snapshot/stored-masks.js';
 import { listNodeChanges } from './node-changes.js';
 import { findPackages } from './packages.js';
 
-interface Deps {
+interface Deps extends Pick<CollectDeps, 'findIndex'> {
   readonly objects: ObjectStore;
   readonly hosts: ReadonlyMap<string, Host>;
   readonly logSeen: LogSeen;
@@ -33,7 +33,8 @@ export function watchNodeChanges(subject: string, deps: Deps): NonNullable<Colle
     // A reading that began before the stored one ended may show an older state.
     if (!stored || clock.nowMs - clock.offsetMs < Date.parse(stored.at)) return;
     const before = alignMasks(stored, snapshot);
-    const changes = await listNodeChanges({ ...reading, node, before }, (paths) =>
+    const isIndexed = (path: string) => deps.findIndex?.(node.host)?.logs(path) === true;
+    const changes = await listNodeChanges({ ...reading, node, isIndexed, before }, (paths) =>
       findPackages(hosts.get(node.host), paths),
     );
     if (changes.length > 0 && (await logSeen(changes)))

@@ -1,11 +1,14 @@
 import { type Comparison, describeWholeHost, getDifferenceKey } from '../../domain/drift/comparison.js';
 import { instant } from '../../domain/ids.js';
+import type { Result } from '../../domain/result.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { redact } from '../../domain/text/redact.js';
 import type { Host } from '../../host/host.js';
 import { parseAddress } from '../../subject/address.js';
 import type { NodeDescription, RuntimeSettings } from '../../subject/members.js';
 import type { HttpResult, SubjectObserver } from '../../subject/observer.js';
+import type { HostFiles } from '../host-index/files.js';
+import type { HostIndex } from '../host-index/host-index.js';
 import { parseDefinition } from './container-facts.js';
 import { describeClock, type Fact, parseListeners, parseLocks, parseMounts, parseSysctls } from './host-facts.js';
 import { readNodeAndHost, type SharingOptions } from './host-wide.js';
@@ -73,6 +76,7 @@ export interface CollectDeps {
   readonly onReading?: (node: NodeDescription, reading: Collection) => Promise<void>;
   /** Without it, a container's environment and Compose files are not compared. */
   readonly getHash?: () => Promise<KeyedHash>;
+  readonly findIndex?: (host: string) => HostIndex | undefined;
   readonly now: () => number;
 }
 
@@ -86,19 +90,26 @@ export interface Collection extends ScriptResult {
   /** Medic's own secrets, and those in the node's configuration. They must not be stored. */
   readonly secrets: readonly string[];
   readonly report: ManagerReport;
+  /** Omitted if the host has no index, or if the reading did not need it. */
+  readonly hostFiles?: Result<HostFiles>;
   readonly notChecked: Comparison['notChecked'];
 }
 
 /** Reads a node's current state with one command on its host and one query to the service. Never throws. */
 export async function collect(node: NodeDescription, options: CollectOptions, deps: CollectDeps): Promise<Collection> {
   const { readsSettings = true, signal } = options;
+  const index = (options.part ?? 'node') === 'node' && !options.kind ? deps.findIndex?.(node.host) : undefined;
+  const indexing = index?.read(options.hostFactsAfterMs);
   const [{ records, clock, failure, needsMoreTime }, response, more] = await Promise.all([
     readNodeAndHost(node, options, deps),
     node.settings && readsSettings ? deps.http(node.settings.call, signal) : null,
     node.settings && readsSettings ? readMoreSettings(node.settings, deps, signal) : [],
   ]);
   const report = parseManagerReport(records);
-  const configured = listConfiguredSecrets(node, records, report);
+  const atMs = deps.now();
+  const hostFiles = failure === null ? await indexing : undefined;
+  const nearby = hostFiles?.ok ? await index?.listSecrets(hostFiles.value, records.names('config-folder')) : [];
+  const configured = listConfiguredSecrets(node, records, report, nearby);
   if (configured.length > 0 || (failure === null && options.part !== 'network')) deps.onSecrets?.(node, configured);
   const secrets = [...deps.secrets, ...configured];
   const settings = response && node.settings ? parseSettings(response, more, node.settings, secrets) : [];
@@ -109,9 +120,9 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   ];
   const readings = { records, report, clock, secrets };
   const hash = node.runner.kind === 'container' ? await deps.getHash?.().catch(() => undefined) : undefined;
-  const whole = buildSnapshot(node, { ...readings, hash }, settings ?? [], options.known?.ports ?? [], deps.now());
+  const whole = buildSnapshot(node, { ...readings, hash }, settings ?? [], options.known?.ports ?? [], atMs);
   const snapshot = withholdClosedFiles(whole, deps.hosts.get(node.host));
-  const collection = { ...readings, snapshot, notChecked, failure, needsMoreTime };
+  const collection = { ...readings, snapshot, hostFiles, notChecked, failure, needsMoreTime };
   if (failure === null && options.part !== 'network' && !options.kind) await deps.onReading?.(node, collection);
   return collection;
 }
@@ -201,7 +212,7 @@ function buildSnapshot(
   ];
   const dataDirs = records.names('data');
   const startFiles = records.names('start');
-  const nearbyFiles = records.names('nearby');
+  const configFolders = records.names('config-folder');
   const listed = new Set([...dataDirs, ...startFiles]);
   const unread = records.names('skip');
   const hostname = records.output('hostname');
@@ -226,11 +237,11 @@ function buildSnapshot(
       startFiles,
       dataDirs,
       paths: [...new Set([...records.names('log'), ...records.names('named')])].filter((path) => !listed.has(path)),
-      ...(nearbyFiles.length > 0 && { nearbyFiles }),
       ports: listeners.ports,
       addresses,
     },
     logFiles: records.names('log'),
+    ...(configFolders.length > 0 && { configFolders }),
     facts: indexFacts(facts),
     lines: { ...contents.lines, ...definition?.lines },
     ...(definition && { container: definition.container }),

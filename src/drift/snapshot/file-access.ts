@@ -12,7 +12,7 @@ const MAX_LINKS = 40;
 const getMode = ({ facts }: Metadata, name: string) => facts[getDifferenceKey({ kind: 'mode', name })];
 
 /** For `/etc/hosts`, returns `/etc` and `/etc/hosts`. */
-const listSteps = (path: string): readonly string[] =>
+export const listSteps = (path: string): readonly string[] =>
   Array.from(path.matchAll(/\/[^/]+/g), ({ 0: name, index }) => path.slice(0, index + name.length));
 
 /** Follows the symbolic links that a snapshot has recorded. */

@@ -12,19 +12,25 @@ const MAX_VALUES = 200;
 const MAX_WAIT_MS = 4_000;
 const RETRY_MS = 60_000;
 
-/**
- * Lists the secrets in a node's configuration files and command line. A value that is also part of the node's name or
- * of one of its paths is left out, because Medic could not diagnose or repair the node without those.
- */
-export function listConfiguredSecrets(node: NodeDescription, records: Records, report: ManagerReport): string[] {
+/** Lists the secrets in a node's startup files and command line, and then those `nearby`, in its folders. */
+export function listConfiguredSecrets(
+  node: NodeDescription,
+  records: Records,
+  report: ManagerReport,
+  nearby: readonly string[] = [],
+): string[] {
   const texts = [
     ...records.all('text').values(),
     ...report.properties.map(([, value]) => value),
     ...listEnvironment(records),
   ];
-  const names = [JSON.stringify([node.name, node.host, node.runner, node.addresses]), ...records.names('stat')].join();
-  const values = [...new Set(texts.flatMap(listSecretValues))].slice(0, MAX_VALUES);
-  return values.filter((value) => !names.includes(value));
+  return omitNames([...new Set([...texts.flatMap(listSecretValues), ...nearby])], node, records.names('stat'));
+}
+
+/** Leaves out a value that is part of the node's name or paths, without which Medic could not diagnose or repair it. */
+export function omitNames(values: readonly string[], node: NodeDescription, paths: readonly string[]): string[] {
+  const names = [JSON.stringify([node.name, node.host, node.runner, node.addresses]), ...paths].join();
+  return values.slice(0, MAX_VALUES).filter((value) => !names.includes(value));
 }
 
 /**

@@ -99,7 +99,7 @@ export function parseContents(records: Records, inodes: Snapshot['inodes'], secr
   return { facts, lines };
 }
 
-function describeCertificate(path: string, text: string, nowMs: number): readonly Fact[] {
+export function describeCertificate(path: string, text: string, nowMs: number): readonly Fact[] {
   try {
     const { validFrom, validTo, subject, issuer, fingerprint256 } = new X509Certificate(text);
     const validity =

@@ -25,6 +25,8 @@ export interface Snapshot {
   readonly processes?: readonly Pick<HostProcess, 'pid' | 'program' | 'command' | 'state'>[];
   readonly dependencies: Omit<Dependencies, 'peerAddresses'>;
   readonly logFiles: readonly string[];
+  /** The node's folders in /etc, whose files are in the host's index. */
+  readonly configFolders?: readonly string[];
   /** Keyed by `getDifferenceKey`. `null` means that the item, such as a file, does not exist. */
   readonly facts: Readonly<Record<string, string | null>>;
   readonly lines: Readonly<Record<string, readonly string[]>>;

@@ -88,7 +88,7 @@ function alignSecretFiles(stored: Snapshot, current: Snapshot): Snapshot {
   return { ...stored, facts, lines };
 }
 
-function alignLines(stored: readonly string[], current: readonly string[]): readonly string[] {
+export function alignLines(stored: readonly string[], current: readonly string[]): readonly string[] {
   const now = new Set(current);
   const surplus = new Map<string, number>();
   for (const line of current) surplus.set(line, (surplus.get(line) ?? 0) + 1);

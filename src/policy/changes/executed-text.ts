@@ -75,7 +75,16 @@ export function addsExecutedText(file: ChangedFile, history: readonly PlacedChan
   const { change, site } = file;
   const places = listProgramPlaces(history);
   if (change.kind === 'edit-file' || change.kind === 'create-file') return writesProgram(file, places, healthy.lines);
-  const written = listCurrentPaths(history, (step) => bringsText(step.change) && !healthy.isRestoredBy(step));
+  if (change.kind === 'restore-file' && site.restored?.isUnproven) {
+    const { pieces, owner, mode, from } = site.restored;
+    const content = pieces.filter((piece) => typeof piece === 'string').join('\n');
+    const asWritten: Change =
+      from === 'absent'
+        ? { kind: 'create-file', path: change.path, content, owner, mode }
+        : { kind: 'edit-file', path: change.path, edits: [{ old: '', new: content }] };
+    return writesProgram({ ...file, change: asWritten }, places, healthy.lines);
+  }
+  const written = listCurrentPaths(history, (step) => bringsText(step) && !healthy.isRestoredBy(step));
   // A healthy mode or place does not make the text healthy, if earlier steps have put other text there.
   const isOnlyRestored = (source = '/') =>
     healthy.isRestoredBy(file) && !written.some((path) => isWithin(path, source) || isWithin(source, path));
@@ -93,8 +102,10 @@ export function addsExecutedText(file: ChangedFile, history: readonly PlacedChan
   }
 }
 
-const bringsText = (change: Change): boolean =>
-  change.kind === 'move' ? change.to !== undefined : listAddedLines(change).length > 0;
+const bringsText = ({ change, site }: PlacedChange): boolean =>
+  change.kind === 'move'
+    ? change.to !== undefined
+    : listAddedLines(change).length > 0 || site.restored?.isUnproven === true;
 
 function writesProgram(file: ChangedFile, places: readonly string[], healthyLines: readonly string[]): boolean {
   const { change } = file;

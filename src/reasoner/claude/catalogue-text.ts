@@ -36,7 +36,7 @@ const SEARCHES =
 
 const DOCUMENTS = `The API ${KNOWLEDGE_API} has the team's runbooks and post-mortems, if any: /search?q=WORDS, /open?name=NAME.`;
 
-const COMPARISONS = `On the API ${DIFF_API}, /nodes/NODE compares any node with its healthy snapshot and peers.`;
+const COMPARISONS = `On the API ${DIFF_API}, /nodes/NODE compares any node with its healthy snapshot and peers. /nodes/NODE?files=PATH gives 30 days of changes under a path on its host.`;
 
 const FACT_PROBES = `The best probe for an exact restore is "/nodes/NODE?fact=KIND NAME" on ${DIFF_API}, with faultWhen contains "differs". If you leave other edits in a file, probe the line.`;
 

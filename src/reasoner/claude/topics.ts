@@ -8,6 +8,7 @@ import {
   NETWORK_KINDS,
   parseComparisonBody,
 } from '../../domain/drift/comparison.js';
+import { parseHostReports } from '../../domain/drift/host-changes.js';
 import { classifyError, type ErrorClass } from '../../drift/rank/error-classes.js';
 import { parseState, type ServiceDefinition } from '../../subject/definition.js';
 import { listCandidates } from '../../subject/diagnosis.js';
@@ -77,7 +78,8 @@ export async function findTopics(input: ReasonerInput, sources: TopicSources): P
   const { catalogue, body } = sources;
   const state = await tryReadBody(input.picture.evidence, body);
   const stateText = state.kind === 'body' ? state.body : '';
-  const comparisons = await readComparisons(input.evidence, body);
+  const diffs = await readDiffBodies(input.evidence, body);
+  const comparisons = diffs.flatMap((text) => parseComparisonBody(text) ?? []);
   const isGitOps = [stateText, ...input.evidence.map(({ head }) => head)].some((text) => GITOPS.test(text));
   const found = [
     ...listNeighbourReaches(input.evidence, comparisons, catalogue),
@@ -88,7 +90,7 @@ export async function findTopics(input: ReasonerInput, sources: TopicSources): P
     return [...found, ...Object.keys(TOPIC_SIGNS), ...listCauseNames(catalogue)];
 
   const causes = [...sources.listSuspects(stateText, input), ...input.violations.map(({ invariant }) => invariant)];
-  const signs = new Set([...causes, ...comparisons.flatMap(listSigns)]);
+  const signs = new Set([...causes, ...comparisons.flatMap(listSigns), ...diffs.flatMap(listHostSigns)]);
   const hasUncomparedFiles =
     comparisons.length > 0 ? comparisons.some(lacksHostSnapshot) : input.evidence.some(mayConcernFile);
   if (hasUncomparedFiles) signs.add(NO_SNAPSHOT);
@@ -103,11 +105,16 @@ const ABSOLUTE_PATH = /(?<![\w/])\/[a-z]/i;
 const mayConcernFile = ({ call, head, tail }: Evidence): boolean =>
   call?.kind === 'shell' && [call.command, head, tail].some((text) => ABSOLUTE_PATH.test(text));
 
-async function readComparisons(evidence: readonly Evidence[], body: ReasonerTools['body']): Promise<Comparison[]> {
+async function readDiffBodies(evidence: readonly Evidence[], body: ReasonerTools['body']): Promise<string[]> {
   const answered = evidence.filter(({ call, exit }) => call?.kind === 'http' && call.api === DIFF_API && exit !== null);
   const texts = await Promise.all(answered.map(({ id }) => tryReadBody(id, body)));
-  return texts.flatMap((text) => (text.kind === 'body' && parseComparisonBody(text.body)) || []);
+  return texts.flatMap((text) => (text.kind === 'body' ? text.body : []));
 }
+
+const listHostSigns = (body: string): string[] =>
+  (parseHostReports(body) ?? []).flatMap((report) =>
+    'changes' in report ? report.changes.flatMap(({ kinds }) => kinds) : [],
+  );
 
 const lacksHostSnapshot = (comparison: Comparison): boolean =>
   comparison.host !== null && (comparison.snapshotAt === null || getInterruption(comparison) !== null);

@@ -1,7 +1,8 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { pickQuote } from '../../../src/domain/diagnosis/quote.js';
 import { getTargetScope } from '../../../src/domain/dispatch/alert-scope.js';
-import { buildDiffCall, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
+import { buildDiffCall, buildFilesCall, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
+import { parseHostReports } from '../../../src/domain/drift/host-changes.js';
 import { msBetween } from '../../../src/domain/ids.js';
 import { findNamedWorkload, sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
 import { formatFirst } from '../../../src/domain/render/format-values.js';
@@ -48,19 +49,16 @@ function listHostLeads(state: ImplicitState, violations: readonly Violation[]): 
   return [
     ...(unit ? [readJournal(unit, `--since=-1d -n 30${getUserFlag(host)} -u ${unit}`)] : []),
     readJournal(host.name, '--since=-1h -n 2000', ` | grep -aiE '${TROUBLE}' | grep -avE '${LOGINS}' | tail -n 30`),
-    ...listNodeUnits(state)
-      .filter(({ name }) => name === unit)
-      .map(
-        ({ name }): Lead => ({
-          call: buildDiffCall(name),
-          read: ({ body, evidence }) =>
-            parseComparisonBody(body)?.differences.length ? { text: evidence.line } : null,
-        }),
-      ),
     {
-      call: on(`find /etc -xdev -type f -mmin -1440 -printf '%TY-%Tm-%Td %TH:%TM %p\\n' | sort -r | head -n 20`),
-      read({ body }) {
-        const files = [...body.matchAll(/^\d\S+ (\d\S+) (\/.*)$/gm)].map(([, time, path]) => `${path} at ${time}`);
+      call:
+        unit && listNodeUnits(state).some(({ name }) => name === unit)
+          ? buildDiffCall(unit)
+          : buildFilesCall(host.name, '/'),
+      read({ body, evidence }) {
+        if (parseComparisonBody(body)?.differences.length) return { text: evidence.line };
+        const [own] = parseHostReports(body) ?? [];
+        const found = own && 'changes' in own ? [...own.changes, ...own.written] : [];
+        const files = found.map(({ path, at }) => `${path} at ${at.slice(11, 16)} UTC`);
         return files.length > 0 ? { text: `changed in the last day: ${formatFirst(files)}` } : null;
       },
     },

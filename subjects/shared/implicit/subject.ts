@@ -64,7 +64,7 @@ const ALERT: Symptom<ImplicitState> = {
 
 const ALERTS: Contribution<ImplicitState> = {
   name: 'alerts',
-  rulesVersion: 'implicit-3',
+  rulesVersion: 'implicit-4',
   promptContext: PROMPT,
   symptoms: [ALERT],
   summary: summarize,

@@ -11,6 +11,7 @@ const toEpochS = (atS: number) => Math.floor(START_MS / 1_000 + atS);
 export function answerRead(world: World, nodes: readonly NodeState[], command: string): Output | undefined {
   const [, mark] = /finish\(\) \{ printf \S+ (\S+);/.exec(command) ?? [];
   if (mark) return succeed(captureSources(world, nodes, command, mark));
+  if (/index_(roots|files)=/.test(command)) return succeed(describeIndex(world, nodes, command));
   if (command.includes('read_startup')) return succeed(describeSnapshot(world, nodes, command));
   if (command.includes('$visit; echo end')) return succeed(RESOURCES);
   if (command.includes('state connected')) return succeed(`address ${nodes[0]!.address}\n`);
@@ -105,4 +106,22 @@ function describeNode(world: World, node: NodeState): string[][] {
     ['link', link, target],
     ['stat', link, stat('a1ff', 12, target.length, node.linkedAtS)],
   ];
+}
+
+/** Answers both scripts of the host's index. Each node has one configuration file. */
+function describeIndex(world: World, nodes: readonly NodeState[], command: string): string {
+  const files = nodes.map((node) => ({
+    path: node.paths.config,
+    text: readConfig(world, node),
+    atS: toEpochS(node.editedAtS),
+  }));
+  const entries = files.map(({ path, text, atS }) => [
+    'entry',
+    path,
+    `f 644 ${text.length} 11 ${atS} ${atS} root:root/`,
+  ]);
+  const records = command.includes('index_files=')
+    ? files.flatMap(({ path, text }) => ['text', path, text, 'tried', path, ''])
+    : ['out', 'digest', entries.join(), 'out', 'clock', clock.nowMs / 1_000, ...entries.flat(), 'out', 'whole', ''];
+  return `${records.join('\0')}\0`;
 }

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
@@ -12,6 +12,7 @@ import { RestartWatch } from '../../../src/lasting/restart-watch.js';
 import { findValidator } from '../../../src/lasting/validator.js';
 import type { NodeDescription } from '../../../src/subject/members.js';
 import type { NodeOperation } from '../../../src/subject/operations.js';
+import { openTestIndex } from '../../support/host-index.js';
 
 const dir = realpathSync(mkdtempSync(join(tmpdir(), 'medic-restart-')));
 const file = join(dir, 'app.conf');
@@ -37,9 +38,13 @@ function createRig(command: string | null, cwd = dir) {
   const rig = { baseline: null as Baseline | null, stored: null as unknown, notices: [] as { over?: true }[] };
   const findOperation = () => ({ ok: true, value: { command } as NodeOperation }) as const;
   const outbox = { enqueue: async (notice: { over?: true }) => void rig.notices.push(notice) };
-  const start = () =>
+  const host = createLocalHost({ name: 'here', path: process.env.PATH ?? '', cwd });
+  const [home = '', etc = ''] = ['home-', 'etc-'].map((name) => mkdtempSync(join(dir, name)));
+  const start = (index = openTestIndex(host, home, { roots: [etc] })) =>
     new RestartWatch({
-      hosts: new Map([['here', createLocalHost({ name: 'here', path: process.env.PATH ?? '', cwd })]]),
+      service: 'app',
+      hosts: new Map([['here', host]]),
+      findIndex: () => index,
       http: () => Promise.reject(new Error('the node has no API')),
       store: { read: async () => rig.baseline, write: async () => {} },
       memory: { read: async () => rig.stored, write: async (value) => void Object.assign(rig, { stored: value }) },
@@ -49,7 +54,7 @@ function createRig(command: string | null, cwd = dir) {
       ...{ secrets: [], now: Date.now, limit: (task) => task(), getPollMs: () => 0 },
       ...{ signal: new AbortController().signal, warn: (why) => expect(why).toBeUndefined() },
     });
-  return { rig, start };
+  return { rig, start, etc };
 }
 
 async function poll(watch: RestartWatch): Promise<readonly RestartWarning[]> {
@@ -78,6 +83,30 @@ it('warns once of an invalid edit, keeps it out of the snapshots, and clears whe
 
   writeFileSync(file, 'size = 2\n');
   expect(await poll(restarted)).toEqual([]);
+  expect(rig.notices.map(({ over }) => over)).toEqual([undefined, true]);
+}, 120_000);
+
+it('validates once after each change on the host, also to a file that nothing ties to the node', async () => {
+  writeFileSync(file, 'size = 1\n');
+  const runs = join(mkdtempSync(join(dir, 'runs-')), 'count');
+  const { rig, start, etc } = createRig(`printf . >> ${runs}; ! grep -qs broken ${dir}/etc-*/site`);
+  const watch = start();
+  const first = await watch.takeHealthySnapshot(node);
+  rig.baseline = first && advanceBaseline(null, first);
+  await poll(watch);
+  writeFileSync(runs, '');
+
+  writeFileSync(join(etc, 'site'), 'broken = yes\n');
+  expect(await poll(watch)).toMatchObject([
+    { node: 'app-1', files: expect.arrayContaining([{ path: join(etc, 'site'), lines: ['+ broken = yes'] }]) },
+  ]);
+  await poll(watch);
+  expect(readFileSync(runs, 'utf8')).toBe('.');
+
+  writeFileSync(join(etc, 'other'), 'a = 1\n');
+  expect(await poll(watch)).toHaveLength(1);
+  rmSync(join(etc, 'site'));
+  expect(await poll(watch)).toEqual([]);
   expect(rig.notices.map(({ over }) => over)).toEqual([undefined, true]);
 }, 120_000);
 

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Runs the snapshot script as root if sudo allows that, or else as the login user.
+# Runs a read-only script as root if sudo allows that, or else as the login user.
 #
 # Inputs:
-#   script         The text of main.sh, with its inputs.
+#   script         Its text, with its inputs.
 #   seconds        Its time limit.
 #   is_allowed     Set if sudo has just allowed a root shell. Otherwise it is asked first, because it reports a refusal.
 #   read_as_root   The command that starts a root shell.

@@ -25,6 +25,8 @@ export interface KnownDependencies {
   readonly user: string | null;
   readonly workingDirectory: string | null;
   readonly startFiles: readonly string[];
+  /** Files whose text is needed although the node does not start with them. */
+  readonly texts?: readonly string[];
   readonly dataDirs: readonly string[];
   readonly logFiles: readonly string[];
   readonly ports: readonly number[];
@@ -79,14 +81,17 @@ export function buildCollectCommand(node: NodeDescription, options: ScriptOption
     log_tail_bytes: LOG_TAIL_BYTES,
     max_compose_bytes: MAX_COMPOSE_BYTES,
   });
-  if (!node.sudo) return script;
-  return buildShellScript('src/drift/snapshot/script/as-root.sh', {
+  return node.sudo ? asRoot(script, SCRIPT_SECONDS * timeFactor, options.hasRootShell) : script;
+}
+
+/** Runs a script as root if sudo allows that, or else as the login user. */
+export const asRoot = (script: string, seconds: number, hasRootShell = false): string =>
+  buildShellScript('src/drift/snapshot/script/as-root.sh', {
     script,
-    seconds: SCRIPT_SECONDS * timeFactor,
-    is_allowed: options.hasRootShell ?? false,
+    seconds,
+    is_allowed: hasRootShell,
     read_as_root: READ_AS_ROOT.split(' '),
   });
-}
 
 const listNodeInputs = ({ runner, sudo, addresses }: NodeDescription) => ({
   runner: runner.kind,
@@ -109,6 +114,7 @@ function listKnownInputs(node: NodeDescription, known: KnownDependencies | undef
     known_cwd: known?.workingDirectory ?? '',
     known_ports: known?.ports ?? [],
     known_start_files: join(node.configFiles, known?.startFiles),
+    known_texts: join(known?.texts),
     known_data_dirs: join(node.dataDirs, known?.dataDirs),
     known_logs: join(node.logFiles, known?.logFiles),
     known_paths: paths,
@@ -116,7 +122,7 @@ function listKnownInputs(node: NodeDescription, known: KnownDependencies | undef
   };
 }
 
-function takeWithin(words: readonly string[], maxBytes: number): readonly string[] {
+export function takeWithin(words: readonly string[], maxBytes: number): readonly string[] {
   let bytes = 0;
   return words.filter((word) => {
     bytes += Buffer.byteLength(quote(quote(word)));

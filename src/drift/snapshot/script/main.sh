@@ -24,9 +24,10 @@ declare part wanted reads_errors is_routine time_factor
 
 # Inputs from earlier snapshots. These are read again, even if the process no longer uses them.
 #   healthy_at     When the node's latest healthy process was first seen, in seconds.
+#   known_texts    Files to read that are not startup files.
 #   known_inodes   The inode number of each of the known paths, or nothing.
 declare healthy_at known_user known_cwd
-declare -a known_ports known_start_files known_data_dirs known_logs known_paths known_inodes
+declare -a known_texts known_ports known_start_files known_data_dirs known_logs known_paths known_inodes
 
 # Constants that the parser shares:
 #   churning            A pattern for numbered, rotated and temporary file names.
@@ -49,7 +50,6 @@ source ./container-view.sh
 source ./process.sh
 source ./process-table.sh
 source ./contents.sh
-source ./nearby.sh
 source ./metadata.sh
 source ./data.sh
 source ./space.sh
@@ -150,6 +150,7 @@ read_startup() {
     read_file "${start_files[at]}"
   done
   add_open_files
+  name_config_folders
   cwd=${cwd:-$script_cwd}
   if add_path "$cwd"; then
     emit out cwd "$path"
@@ -161,6 +162,21 @@ read_startup() {
       scan_processes
     fi
   fi
+}
+
+# Names the folders in /etc that the unit declares, or that are named after the unit or its user. Many programs have that
+# path built in, so nothing names it. For the unit rabbitmq-server, that is /etc/rabbitmq. The host's index has their files.
+name_config_folders() {
+  local word base=${name%%@*}
+  # The files of a container are not on the host.
+  if [[ -n $scope || ($runner == container && -z $inside) ]]; then
+    return
+  fi
+  for word in $config_folders "$base" "${base%-*}" "${process_user:-$unit_user}" "$known_user"; do
+    if [[ -n $word && -d /etc/$word ]]; then
+      add_role config-folder "/etc/$word"
+    fi
+  done
 }
 
 # Reads the host's listeners, mounts, network and kernel parameters.
@@ -211,10 +227,11 @@ read_rest() {
     add_path "$file"
   done
   if [ -z "$scope" ] && is_wanted file; then
-    read_config_folders
-    if is_whole_host; then
-      read_network_drop_ins
-    fi
+    for file in "${known_texts[@]}"; do
+      if [ -z "${has_role[start$file]}" ] && add_path "$file"; then
+        read_file "$path" unscanned
+      fi
+    done
   fi
   if [ -z "$scope" ] && is_wanted lock; then
     find_locks

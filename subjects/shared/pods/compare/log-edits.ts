@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Difference, parseObjectFact } from '../../../../src/domain/drift/comparison.js';
 import { type Instant, msBetween } from '../../../../src/domain/ids.js';
-import { listNames } from '../../../../src/drift/seen/sighting.js';
+import { listNames } from '../../../../src/drift/seen/describe-edits.js';
 import type { LogSeen, SeenChange } from '../../../../src/evidence/seen-changes.js';
 import { parseFieldPath } from '../../../../src/kubernetes/fields.js';
 import { findWriter } from '../../../../src/kubernetes/managed-fields.js';
