@@ -64,7 +64,7 @@ async function measureSize(count: number, workers: number) {
   const fleet = await startWorkerFleet({ folder, subjects, workers, report: ({ name }) => died.push(name) });
   try {
     const countSnapshots = () =>
-      readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => /snapshots\/.*\.gz$/.test(path))
+      readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => /snapshots\/[^_].*\.gz$/.test(path))
         .length;
     const warmUntilMs = Date.now() + 1_000 * Number(values['warm-seconds']);
     while (Date.now() < warmUntilMs && countSnapshots() < subjects.length) await pause(2_000);

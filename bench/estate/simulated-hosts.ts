@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { buildConfigText, getConfigPath, USUAL_FILES } from './config-files.js';
 
 export const UNITS = [0, 1, 2, 3, 4].map((at) => `app${at}`);
 
@@ -88,6 +89,7 @@ function answer(command: string, host: number): string {
   const [unit = ''] = /\bapp\d\b/.exec(command) ?? [];
   if (command.includes('$visit; echo end')) return RESOURCES;
   if (command.includes('state connected')) return describeSockets(host);
+  if (/index_(roots|files)=/.test(command)) return describeIndex(command);
   if (command.includes('read_startup')) return describeSnapshot(unit, !/\npart=\W*node/.test(command));
   return command.includes('TZ=UTC systemctl show')
     ? UNITS.filter((one) => command.includes(one))
@@ -120,4 +122,20 @@ function describeSnapshot(unit: string, hasHostFacts: boolean): string {
     listLines(100, (at) => `option_${at} = 1`),
   ];
   return [...file, ...Object.entries(outputs).flatMap((entry) => ['out', ...entry]), ''].join('\0');
+}
+
+const CONFIG_FILES = new Map(Array.from({ length: USUAL_FILES }, (_, at) => [getConfigPath(at), buildConfigText(at)]));
+const CONFIG_ENTRIES = [
+  ...[...new Set(['/etc', ...[...CONFIG_FILES.keys()].map(dirname)])].map((path) => [path, 'd 755 4096']),
+  ...[...CONFIG_FILES].map(([path, text]) => [path, `f 644 ${text.length}`]),
+].flatMap(([path, start], inode) => ['entry', path, `${start} ${inode} 1700000000 1700000000 root:root/`]);
+
+/** Answers both scripts of the host's index. */
+function describeIndex(command: string): string {
+  const wanted = command.match(/\/etc\/package-[\w/.-]+/g) ?? [];
+  const listing = /known_digest=\W*(any|steady)/.test(command) ? [] : [...CONFIG_ENTRIES, 'out', 'whole', ''];
+  const records = command.includes('index_files=')
+    ? wanted.flatMap((path) => ['text', path, CONFIG_FILES.get(path), 'tried', path, ''])
+    : ['out', 'digest', 'steady', ...listing];
+  return [...records, ''].join('\0');
 }
