@@ -45,7 +45,7 @@ function look(path: string) {
 }
 
 /** Takes a healthy snapshot of a service that starts with `path`. */
-function watch(path: string, { hasNoData = true, neighbours = [] as DataOwner[] } = {}) {
+function watch(path: string, { hasNoData = true, neighbours = [] as DataOwner[], remembered = undefined } = {}) {
   let baseline = advanceBaseline(null, look(path).snapshot);
   const context = createHostContext(createLocalHost({ name: 'web-1', path: '/usr/bin:/bin' }));
   const body = JSON.stringify({ differences: [], dependencies: { dataDirs: [], startFiles: [path] } });
@@ -53,7 +53,10 @@ function watch(path: string, { hasNoData = true, neighbours = [] as DataOwner[] 
     ...context,
     subject: { ...context.subject, describeNodes: () => [{ name: 'db-1', dataDirs: [], hasNoData }] },
     observer: { ...context.observer, http: async () => ({ status: 200, body }) },
-    planRestoration: async () => planRestoration(path, baseline, look(path)),
+    async planRestoration() {
+      const found = planRestoration(path, baseline, look(path));
+      return found.ok ? { ...found, value: { ...found.value, remembered } } : found;
+    },
     listNeighbourData: async () => neighbours,
   };
   const staysHealthy = () => {
@@ -97,6 +100,21 @@ describe('restore-file', () => {
     expect(plan.proposal.steps[0].change.diff.slice(-3)).toEqual(['line 2:', '- bad', '+ good']);
     writeFileSync(path, 'newer\n');
     expect([(await runner.act(plan)).outcome, read(path)]).toEqual(['failed', 'newer\n']);
+  });
+
+  it.each([
+    ['healthy', '#!/bin/sh\nrun\n', '#!/bin/sh\n', undefined],
+    ['previous', 'size = 1\n', 'size = 0\n', undefined],
+    ['previous', '#!/bin/sh\nrun\n', '#!/bin/sh\n', true],
+    ['previous', '#!/bin/sh\nrun\n', null, true],
+  ])('takes only code that no healthy node has had for new: %s %j over %j', async (remembered, old, now, addsCode) => {
+    const path = newPath();
+    writeFileSync(path, old);
+    const runner = watch(path, { remembered });
+    if (now === null) rmSync(path);
+    else writeFileSync(path, now);
+    const plan = await runner.judge({ kind: 'restore-file', path });
+    expect([plan.proposal.steps[0].change.site.addsCode, read(path)]).toEqual([addsCode, now]);
   });
 
   it('refuses if a secret has changed', async () => {

@@ -3,9 +3,10 @@
 #
 # A command substitution drops final line breaks, so a dot is added to a file's text while it is in a variable.
 #
-# Input:
+# Inputs:
+#   is_listed     Set if the files have just been listed, which shows that their file systems respond.
 #   key_pattern   Matches the paths of the files that are never opened.
-declare key_pattern
+declare is_listed key_pattern
 
 max_text_bytes=131072
 max_total_text_bytes=524288
@@ -52,7 +53,7 @@ may_read() {
 # Sets $text without a new process, if the file is short text. This has no timeout of its own, so it is not used on a
 # failing node, or outside the system's own folders, where a file system is more likely to hang.
 read_directly() {
-  [[ -z $reads_errors && ($real == /etc/* || $real == /usr/*) ]] || return
+  [[ -z $reads_errors && (-n $is_listed || $real == /etc/* || $real == /usr/*) ]] || return
   # `read` succeeds only if it stops early, at a NUL byte or at the limit.
   if IFS='' read -r -d '' -n "$max_text_bytes" text < "$1"; then
     return 1
