@@ -1,17 +1,24 @@
 import type { Target } from '../../src/domain/ids.js';
+import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { SubjectNode } from '../../src/subject/members.js';
 import type { Member } from '../shared/host-diagnostics/traffic.js';
 import { createHostManager } from '../shared/processes/host-manager.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { findNode, getNodeHealth } from './state/nodes.js';
-import type { NodeLayout, ServiceLayout, ServiceState } from './state.js';
+import type { NodeLayout, ServiceLayout, ServiceNode, ServiceState } from './state.js';
 
 export const listUnits = ({ nodes }: Pick<ServiceLayout, 'nodes'>): readonly Service[] =>
   nodes.flatMap(({ service }) => service ?? []);
 
 /** No program is named, because Medic does not know which ones a generic service runs. */
-export const createProcessManager = (layout: Pick<ServiceLayout, 'nodes'>): ProcessManager =>
-  createHostManager(() => listUnits(layout), [], { detectsFailedStarts: true });
+export const createProcessManager = (layout: Pick<ServiceLayout<NodeLayout | ServiceNode>, 'nodes'>): ProcessManager =>
+  createHostManager(() => listUnits(layout), [], {
+    detectsFailedStarts: true,
+    getLastStatus(name) {
+      const node = layout.nodes.find((one) => one.name === name);
+      return node && 'process' in node ? getValueOrNull(node.process) : null;
+    },
+  });
 
 /** Each node's port is tested from the hosts of all the others. */
 export function listMembers({ nodes }: ServiceLayout): readonly Member[] {

@@ -56,6 +56,7 @@ function findRestart(sighting: Sighting): SeenChange | null {
   const { node, before, snapshot, clock } = sighting;
   const [old, { runId, startedAtMs }] = [before.process, snapshot.process];
   if (startedAtMs === null || old.startedAtMs === null || !isSinceBefore(sighting, startedAtMs)) return null;
+  if (old.state === 'idle') return null;
   if (runId && old.runId ? runId === old.runId : startedAtMs <= old.startedAtMs) return null;
   if (old.startedAtMs < clock.bootedAtMs && startedAtMs - clock.bootedAtMs < BOOT_START_MS) return null;
   return {

@@ -22,7 +22,7 @@ export interface ManagerReport extends Omit<ProcessState, 'runId'> {
 const NO_REPORT: ManagerReport = { state: 'unknown', startedAtMs: null, restarts: null, properties: [], failure: null };
 
 export function parseManagerReport(records: Records): ManagerReport {
-  if (records.output('unit')) return parseUnit(records.outputLines('unit'));
+  if (records.output('unit')) return parseUnit(records);
   return parseContainer(records.output('container')) ?? parseLabNode(records.output('lab')) ?? NO_REPORT;
 }
 
@@ -60,9 +60,9 @@ const EXIT_MEANINGS: Readonly<Record<string, string>> = {
   238: '/STATE_DIRECTORY (the state directory could not be set up)',
 };
 
-function parseUnit(lines: readonly string[]): ManagerReport {
+function parseUnit(records: Records): ManagerReport {
   const values = new Map<string, string>();
-  for (const line of lines) {
+  for (const line of records.outputLines('unit')) {
     const [, name = '', value = ''] = /^(\w+)=(.*)$/.exec(line) ?? [];
     const stable = name.startsWith('ExecStart') ? (/argv\[\]=(.*?) ; ignore_errors=/.exec(value)?.[1] ?? value) : value;
     values.set(name, values.has(name) ? `${values.get(name)}; ${stable}` : stable);
@@ -75,9 +75,11 @@ function parseUnit(lines: readonly string[]): ManagerReport {
   // other properties.
   const names = get('LoadState') === 'loaded' ? STABLE_UNIT_PROPERTIES : ['LoadState', 'UnitFileState'];
   const getTime = (name: string) => Date.parse(get(name).replace(/^\w+ (\S+) (\S+) UTC$/, '$1T$2Z')) || undefined;
-  const isRunning = Number(get('MainPID')) > 0 || get('ActiveState') === 'active';
+  // The unit of a SysV script stays active after its daemon has died.
+  const hasLostDaemon = get('Type') === 'forking' && get('SubState') === 'exited' && !records.output('pid');
+  const isRunning = Number(get('MainPID')) > 0 || (get('ActiveState') === 'active' && !hasLostDaemon);
   return {
-    state: isRunning ? 'running' : 'stopped',
+    state: isRunning ? 'running' : records.output('trigger') ? 'idle' : 'stopped',
     startedAtMs: getTime('ExecMainStartTimestamp') ?? null,
     isRestartScheduled: get('SubState') === 'auto-restart',
     preparingSinceMs: get('SubState') === 'start-pre' ? getTime('StateChangeTimestamp') : undefined,

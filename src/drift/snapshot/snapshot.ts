@@ -54,7 +54,8 @@ export interface Snapshot {
 }
 
 export interface ProcessState {
-  readonly state: 'running' | 'stopped' | 'unknown';
+  /** A unit is `idle` while it waits for a socket or a timer to start it. */
+  readonly state: 'running' | 'idle' | 'stopped' | 'unknown';
   /** The kernel's short name for the program that the main process runs. */
   readonly name?: string;
   /** Identifies one run of the process. */

@@ -2,6 +2,7 @@ import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { createEqualityFact } from '../../../src/policy/approval-facts.js';
 import type { Member, QuorumState } from '../../../src/policy/quorum-state.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
 import { getDownFlag } from '../../shared/processes/status.js';
 import type { ServiceNode, ServiceState } from '../state.js';
 import { buildGroups } from './groups.js';
@@ -47,10 +48,10 @@ export function getIdentityFacts(state: ServiceState, target: Target): readonly 
   const { role, address, hostname, process } = node;
   return [
     createEqualityFact('target', `${target} (${role}, ${address ?? hostname})`),
-    createEqualityFact(
-      'process',
-      process.known ? `${process.value.state}, started ${process.value.startedAt}` : 'unknown',
-    ),
+    createEqualityFact('process', process.known ? describeRun(process.value) : 'unknown'),
     ...(process.known ? [createEqualityFact('stopped by request', String(process.value.stoppedByRequest))] : []),
   ];
 }
+
+const describeRun = ({ state, startedAt, isIdle }: ProcessStatus): string =>
+  isIdle ? 'idle' : `${state}, started ${startedAt}`;

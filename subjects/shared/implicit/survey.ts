@@ -6,7 +6,7 @@ import { type Disk, type ImplicitLayout, isDown, type Survey, type Unit } from '
 
 const MARK = '--medic--';
 const MAX_LISTED = 100;
-const SHOWN = [...PROPERTIES, ...FAILED_START_PROPERTIES, 'Names', 'Type', 'TriggeredBy', 'Transient'];
+const SHOWN = [...PROPERTIES, ...FAILED_START_PROPERTIES, 'Names', 'SubState', 'Type', 'TriggeredBy', 'Transient'];
 /** Local file systems only, because a dead NFS server would hang `df`. Images are always full. */
 const DF = 'timeout 3 df -Pl -x squashfs -x iso9660 -x devtmpfs';
 
@@ -43,7 +43,9 @@ function parseUnit(block: string): Unit | [] {
   const status = parseUnitStatus(block, name.replace(/\.service$/, ''), () => null);
   if (!status.ok || !UNIT_NAME.test(name) || /^user(-runtime-dir)?@/.test(name)) return [];
   const isJob = type === 'oneshot' || get('TriggeredBy').includes('.timer');
-  const mayExit = active === 'active' || type === 'dbus' || type === 'idle' || name.startsWith('systemd-');
+  const isOnDemand = get('TriggeredBy') !== '' && active === 'inactive';
+  const mayExit =
+    isOnDemand || active === 'active' || type === 'dbus' || type === 'idle' || name.startsWith('systemd-');
   if (active !== 'failed' && (isJob || (mayExit && status.value.state === 'exited'))) return [];
   const aliases = get('Names').split(' ').filter(Boolean);
   // What `systemd-run` started was meant to run once.

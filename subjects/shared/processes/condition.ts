@@ -116,7 +116,7 @@ function describeReplacements(one: ProcessStatus, other: ProcessStatus): string 
 }
 
 function isStarting(status: ProcessStatus, { sampled, doesAnswer }: ProcessContext): boolean {
-  if (doesAnswer) return false;
+  if (doesAnswer || status.isIdle) return false;
   if (status.isStarting) return true;
   if (!sampled) return false;
   // The cluster state says nothing about a process that it did not see.

@@ -61,6 +61,8 @@ function buildStartAction<P>(role: ProcessRole<P>): Action<P> {
         return `${label} has not run since its host booted, and someone may have stopped it on purpose before that`;
       if (process?.known && process.value.stoppedWith)
         return `${label} stopped together with other services, and someone may be working on its host`;
+      if (process?.known && process.value.hasNoStopRecord)
+        return `nothing shows why ${label} ended, and someone may have shut it down on purpose`;
       const exit = process?.known && describeRepeatedExit(process.value, Math.max(process.value.starts ?? 1, 1 + runs));
       const repeated = exit ? `${label} was ${exit}, so another restart needs a person's approval` : null;
       return start.requiresApproval?.(state, node) ?? repeated;

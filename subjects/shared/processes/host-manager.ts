@@ -1,4 +1,5 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import { success } from '../../../src/domain/result.js';
 import { groupBy } from '../../../src/util/group-by.js';
 import { buildContainerClassifiers } from './containers/classifiers.js';
 import { createContainerRunner } from './containers.js';
@@ -33,6 +34,15 @@ export function createHostManager(
       const restarts = runner === systemd ? lines.filter((line) => RESTART_MESSAGE.test(line)).length : 0;
       return { kind: 'log', end: { lines, restarts } };
     }
+    const detailed = here.find((service) => runner.details?.buildCommand(service) === command);
+    if (detailed) {
+      const status = runner.parseStatus(output, detailed.name);
+      return {
+        kind: 'status',
+        node: detailed.node,
+        status: status.ok ? success({ ...status.value, isDetailed: true }) : status,
+      };
+    }
     const one = here.find((service) => runner.commands(service).status.command === command);
     if (one) return { kind: 'status', node: one.node, status: runner.parseStatus(output, one.name) };
     if (command !== runner.showAll(here)) return null;
@@ -46,6 +56,12 @@ export function createHostManager(
     commands(node) {
       const service = services().find((one) => one.node === node);
       return service ? getRunner(service).commands(service) : null;
+    },
+    getDetailedQuery(node, output) {
+      const service = services().find((one) => one.node === node);
+      const details = service && getRunner(service).details;
+      if (!service || !details?.areNeeded(output, service.name)) return null;
+      return { kind: 'shell', host: service.host, command: details.buildCommand(service) };
     },
     getStopsQuery(node) {
       const service = services().find((one) => one.node === node);

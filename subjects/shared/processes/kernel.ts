@@ -20,6 +20,8 @@ export const BOOT_TIME_COMMAND = 'grep btime /proc/stat';
 /** Returns the time at which the host booted, in epoch ms, or 0 if the output does not have it. */
 export const parseBootTime = (output: string): number => 1_000 * Number(/^btime (\d+)$/m.exec(output)?.[1] ?? 0);
 
-/** Extracts each process's state letters from `ps -o pid=,stat=` lines anywhere in the output. */
+/** Extracts each process's state letters from `ps -o pid=,stat=` lines anywhere in the output. `cgroup=` may follow. */
 export const parseProcessStates = (output: string): ReadonlyMap<number, string> =>
-  new Map([...output.matchAll(/^ *(\d+) +(\S+)$/gm)].map(([, pid, letters = '']) => [Number(pid), letters]));
+  new Map(
+    [...output.matchAll(/^ *(\d+) +(\S+)(?: +\d+:.*)?$/gm)].map(([, pid, letters = '']) => [Number(pid), letters]),
+  );

@@ -20,6 +20,8 @@ export interface ProcessManager {
   listExampleQueries(): readonly string[];
   /** Returns `null` for a query that is not this manager's, or for unrecognised output. */
   parseOutput(question: ShellCall, output: string): ProcessQueryResult | null;
+  /** Returns the query that settles a node's status, if this output of the usual query leaves it open. */
+  getDetailedQuery?(node: Target, output: string): ShellCall | null;
   getStopsQuery?(node: Target): StopsQuery | null;
   readonly rows: readonly CommandClassifier[];
 }
@@ -30,6 +32,10 @@ export interface Runner {
   /** Builds the status command for all the services on one host. */
   showAll(services: readonly Service[]): string;
   parseStatus(output: string, name: string): Result<ProcessStatus>;
+  readonly details?: {
+    areNeeded(output: string, name: string): boolean;
+    buildCommand(service: Service): string;
+  };
   getStopsQuery(service: Service): StopsQuery;
   isLogCommand(service: Service, command: string): boolean;
   listExamples(service: Service): readonly string[];

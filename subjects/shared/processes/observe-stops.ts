@@ -35,7 +35,9 @@ export async function checkStoppedAlone(status: ProcessStatus, inquiry: StopInqu
   const { stoppedByRequest, finishedAt } = status;
   if (!stoppedByRequest || finishedAt === null) return status;
   const others = await listStoppedWith(finishedAt, inquiry);
-  return others.length === 0 ? status : { ...status, stoppedByRequest: false, stoppedWith: others };
+  return others.length === 0
+    ? status
+    : { ...status, description: undefined, stoppedByRequest: false, stoppedWith: others };
 }
 
 async function listStoppedWith(finishedAt: string, { host, node, nowMs, listOtherStops }: StopInquiry) {

@@ -29,6 +29,7 @@ export const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 export const LATE_HOST = 'the host had not answered by the time that the others had';
 
+const UNPARSED = "the host's response could not be parsed";
 const MAX_BYTES = 512 * 1024;
 /** The units or containers in a status query. */
 const NAMES = /(?<= show ).+(?= -p )|(?<=}' ).+$/;
@@ -82,6 +83,15 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
   else if (!outcome.canceled) failures.set(host, { why: failure, atMs: clock() });
   if (failure !== null) return () => gap(failure, seen);
   const statuses = extractStatuses(manager.parseOutput(question, output));
+  const readDetails = async (node: Target) => {
+    const query = manager.getDetailedQuery?.(node, output);
+    if (!query) return;
+    const answer = await run(query.command);
+    const why = explainMissingExitCode(answer.outcome);
+    const status = extractStatuses(manager.parseOutput(query, answer.output)).get(node);
+    statuses.set(node, why === null && status ? status : { ok: false, why: why ?? UNPARSED });
+  };
+  await Promise.all([...statuses.keys()].map(readDetails));
   for (const [node, status] of statuses) {
     const listOtherStops = async () => {
       const query = manager.getStopsQuery?.(node);
@@ -99,7 +109,7 @@ async function queryHost(processQuery: ProcessQuery, question: ShellCall): Promi
     const status = statuses.get(node);
     if (status?.ok) return known(status.value, seen);
     const ended = `the status command exited with code ${outcome.exitCode}: ${output.trim().slice(0, 120)}`;
-    return gap(outcome.exitCode === 0 ? (status?.why ?? "the host's response could not be parsed") : ended, seen);
+    return gap(outcome.exitCode === 0 ? (status?.why ?? UNPARSED) : ended, seen);
   };
 }
 

@@ -28,6 +28,14 @@ export interface ProcessStatus {
   readonly isDownSinceBoot?: true;
   /** The other services on its host that stopped at the same moment, so that nobody chose to stop this one. */
   readonly stoppedWith?: readonly string[];
+  /** Set if it ended without an error or a recorded stop. A person may still have ended it, past its manager. */
+  readonly hasNoStopRecord?: true;
+  /** Set if its processes are gone but its unit is still active, so that `systemctl start` would do nothing. */
+  readonly isStillActive?: true;
+  /** Set if it is in service without a process, because it is started on demand. */
+  readonly isIdle?: true;
+  /** Set if it took the detailed query to read this status. */
+  readonly isDetailed?: true;
   /** Set if a container has exited and has no restart policy. */
   readonly lacksRestartPolicy?: true;
   /** Set if the process exists, but has not yet told its manager that it is ready. */
@@ -62,6 +70,7 @@ export function describeProcessStatus(status: ProcessStatus): string {
   if (status.isStarting) return `starting (pid ${pid ?? '-'})`;
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
   if (status.stoppedWith) return `stopped together with ${formatNames(status.stoppedWith)}`;
+  if (status.hasNoStopRecord) return `exited with code ${exitCode ?? '-'}, and systemd has no record of a stop`;
   if (status.isDownSinceBoot) return `exited with code ${exitCode ?? '-'} and has not run since the host booted`;
   return `exited with code ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'no stop was requested'}`;
 }
@@ -71,9 +80,9 @@ const MAX_NAMED = 4;
 const formatNames = (names: readonly string[]): string =>
   joinWithAnd(names.length > MAX_NAMED ? [...names.slice(0, MAX_NAMED), `${names.length - MAX_NAMED} more`] : names);
 
-/** Checks whether the process was stopped in an orderly way, but probably as a side effect of something else. */
-export const isCollateralStop = ({ isDownSinceBoot, stoppedWith }: ProcessStatus): boolean =>
-  isDownSinceBoot === true || stoppedWith !== undefined;
+/** Checks whether the process ended without an error, although nothing shows that someone chose to stop it. */
+export const isCollateralStop = ({ isDownSinceBoot, stoppedWith, hasNoStopRecord }: ProcessStatus): boolean =>
+  isDownSinceBoot === true || hasNoStopRecord === true || stoppedWith !== undefined;
 
 /** Says how the last run ended, for a ticket's summary. */
 export function describeLastRun(status: ProcessStatus): string {

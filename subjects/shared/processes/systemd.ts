@@ -1,10 +1,14 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import type { Target } from '../../../src/domain/ids.js';
 import { buildProcessStatesCommand } from './kernel.js';
 import type { Runner, Service } from './manager.js';
+import type { ProcessStatus } from './status.js';
+import { DETAIL_PROPERTIES, listDetailCommands } from './systemd/details.js';
 import {
   FAILED_START_PROPERTIES,
   type LogFileResolver,
   listUnitStops,
+  needsDetails,
   parseUnitStatus,
   STOP_PROPERTIES,
 } from './systemd/show.js';
@@ -18,11 +22,13 @@ export interface SystemdOptions {
    * always does. This reveals a start that failed before the main process ran.
    */
   readonly detectsFailedStarts?: true;
+  /** Set to support units without a main process, whose commands depend on how they were last seen. */
+  readonly getLastStatus?: (node: Target) => ProcessStatus | null;
 }
 
 /** Supports systemd 219 and later. */
 export function createSystemdRunner(programs: readonly string[], options: SystemdOptions): Runner {
-  const { getPrograms = () => programs, logFileOf = () => null, detectsFailedStarts } = options;
+  const { getPrograms = () => programs, logFileOf = () => null, detectsFailedStarts, getLastStatus } = options;
   // Archived tickets hold responses to this exact command text, so it must not change.
   const show = (units: readonly Service[], properties: readonly string[]) =>
     `${buildProcessStatesCommand(getPrograms(units))}; TZ=UTC systemctl${getUserFlag(units[0])} show ${units.map(({ name }) => name).join(' ')} -p ${properties.join()}`;
@@ -32,17 +38,20 @@ export function createSystemdRunner(programs: readonly string[], options: System
       const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
       const asRoot = (command: string) =>
         on(`${sudo ? 'sudo -n ' : ''}systemctl${getUserFlag(service)} ${command} ${name}`);
+      const last = getLastStatus?.(service.node);
+      const properties = [...PROPERTIES, ...(detectsFailedStarts ? FAILED_START_PROPERTIES : [])];
       return {
-        status: on(show([service], [...PROPERTIES, ...(detectsFailedStarts ? FAILED_START_PROPERTIES : [])])),
+        status: on(last?.isDetailed ? buildDetailedCommand(service) : show([service], properties)),
         // The journal may lack the process's own log, but it is the only record of how the process exited.
         log: on(`${logFile ? `tail -n 20 ${logFile}; ` : ''}${buildJournalCommand(service)}`),
-        start: asRoot('start'),
+        start: asRoot(last?.isStillActive ? 'restart' : 'start'),
         resume: asRoot('kill --signal=CONT'),
         stop: asRoot('stop'),
       };
     },
     showAll: (units) => show(units, [...PROPERTIES, ...START_PROPERTIES, ...FAILED_START_PROPERTIES]),
     parseStatus: (output, name) => parseUnitStatus(output, name, logFileOf),
+    details: getLastStatus && { areNeeded: needsDetails, buildCommand: buildDetailedCommand },
     getStopsQuery: (service) => ({
       command: `TZ=UTC systemctl${getUserFlag(service)} show --all '*.service' -p ${STOP_PROPERTIES.join()}`,
       parse: (output) => listUnitStops(output, service.name),
@@ -53,6 +62,14 @@ export function createSystemdRunner(programs: readonly string[], options: System
       `journalctl${getUserFlag(service)} -q -n 50 --no-pager -u UNIT`,
     ],
   };
+}
+
+function buildDetailedCommand(service: Service): string {
+  const { name } = service;
+  const instances = name.includes('@') ? '' : ` '${name}@*.service'`;
+  const properties = [...PROPERTIES, ...FAILED_START_PROPERTIES, ...DETAIL_PROPERTIES];
+  const show = `TZ=UTC systemctl${getUserFlag(service)} show --all ${name}${instances} -p ${properties.join()}`;
+  return [...listDetailCommands(service), show].join('; ');
 }
 
 /** Before version 235, systemd omits `NRestarts`. Before version 240, it omits unset timestamps. */

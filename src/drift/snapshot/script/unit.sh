@@ -1,20 +1,29 @@
 # shellcheck shell=bash
 # Functions that read a node's systemd unit.
 
+source ../../../host/scripts/unit-process.sh
+
 status_properties=ActiveState,SubState,StateChangeTimestamp,Result,MainPID,NRestarts,ExecMainCode,ExecMainStatus
 status_properties+=,InactiveEnterTimestamp
 status_properties+=,ExecMainStartTimestamp,FragmentPath,DropInPaths,EnvironmentFiles,StateDirectory,RuntimeDirectory
-status_properties+=,ConfigurationDirectory
+status_properties+=,ConfigurationDirectory,Type,TriggeredBy
 
 # Prints the unit's properties, and adds the files that define it.
 inspect_unit() {
-  local line lines
-  capture unit systemctl ${is_user_unit:+--user} show -p "$stable_properties,$status_properties" -- "$name.service" ||
-    return
+  local line lines triggers='' id=$name.service
+  if [[ $name =~ [.](socket|timer|path)$ ]]; then
+    id=$name
+  fi
+  capture unit systemctl ${is_user_unit:+--user} show -p "$stable_properties,$status_properties" -- "$id" || return
   split_lines "$text"
   for line in "${lines[@]}"; do
     follow_property "$line"
   done
+  if [[ $pid == 0 && ${lines[*]} == *ActiveState=active* ]]; then
+    pid=$(find_unit_process "$name")
+  elif [[ ${lines[*]} == *ActiveState=inactive* ]]; then
+    report_trigger
+  fi
 
   if [ -n "$is_user_unit" ]; then
     add_unit_files "$HOME/.config/systemd/user" "$XDG_RUNTIME_DIR/systemd/user"
@@ -33,11 +42,25 @@ inspect_unit() {
   fi
 }
 
+# Prints the first of $triggers that waits to start the unit.
+report_trigger() {
+  local trigger
+  for trigger in $triggers; do
+    case $(exec_within 2 systemctl ${is_user_unit:+--user} show -p SubState -- "$trigger") in
+      *=listening | *=waiting)
+        emit out trigger "$trigger"
+        return
+        ;;
+    esac
+  done
+}
+
 # Takes a line of KEY=VALUE. It keeps the value in a variable, or adds the paths in it.
 follow_property() {
   local file value=${1#*=}
   case $1 in
     MainPID=*) pid=$value ;;
+    TriggeredBy=*) triggers=$value ;;
     User=?*) unit_user=$value ;;
     WorkingDirectory=*/*) cwd=/${value#*/} ;;
     ConfigurationDirectory=*) config_folders=$value ;;

@@ -15,7 +15,9 @@ export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
 set -f
 exec 2> /dev/null < /dev/null
 
-unit_properties=MainPID,ControlGroup,NRestarts,StateDirectory,LogsDirectory,WorkingDirectory
+source ../../../../src/host/scripts/unit-process.sh
+
+unit_properties=MainPID,ActiveState,ControlGroup,NRestarts,StateDirectory,LogsDirectory,WorkingDirectory
 # Those properties, for each system unit that has been read ahead.
 declare -A properties_of
 
@@ -43,6 +45,9 @@ inspect_unit() {
     text=$(exec timeout 3 systemctl ${is_user_unit:+--user} show -p "$unit_properties" -- "$name.service")
   fi
   read_properties "$text"
+  if [[ -z $pid && $text == *ActiveState=active* ]]; then
+    pid=$(find_unit_process "$name")
+  fi
 }
 
 # Asks the engine, in the format of systemd's properties.

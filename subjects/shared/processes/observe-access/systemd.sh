@@ -25,6 +25,12 @@ echo "manager $(cat /proc/1/comm)"
 for unit in "${units[@]}"; do
   # systemd versions before 230 do not support `--value`.
   echo "unit $unit $(systemctl ${is_user_unit:+--user} show -p ActiveState -- "$unit" 2> /dev/null)"
+  triggers=$(systemctl ${is_user_unit:+--user} show -p TriggeredBy -- "$unit" 2> /dev/null)
+  for trigger in ${triggers#*=}; do
+    if systemctl ${is_user_unit:+--user} -q is-active -- "$trigger" 2> /dev/null; then
+      echo "trigger $unit $trigger"
+    fi
+  done
 done
 
 for unit in "${units[@]}"; do

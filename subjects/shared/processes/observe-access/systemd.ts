@@ -17,7 +17,11 @@ export function parseSystemdAccess({ services, sudo, access }: HostServices, out
   const manager = findLineSuffix(output, 'manager ') ?? 'unknown';
   const seen = [`as ${findLineSuffix(output, 'user ') ?? 'an unknown user'}`, `service manager ${manager}`];
   if (services.length === 0) return { seen, advice: null };
-  const states = services.map((unit) => ({ unit, state: findLineSuffix(output, `unit ${unit} ActiveState=`) }));
+  const states = services.map((unit) => {
+    const state = findLineSuffix(output, `unit ${unit} ActiveState=`);
+    const trigger = findLineSuffix(output, `trigger ${unit} `);
+    return { unit, state: state === 'inactive' && trigger ? `idle until ${trigger} starts it` : state };
+  });
   const silent = services.filter((unit) => !output.includes(`journal of ${unit}\n`));
   const readsJournal = silent.length === 0 || output.includes('journal yes\n');
   const journal = silent.length === 0 ? 'readable' : `has no lines of ${silent.join(' or ')}`;

@@ -1,7 +1,19 @@
-import { type Instant, instant, msBetween } from '../../../../src/domain/ids.js';
+import { type Instant, msBetween } from '../../../../src/domain/ids.js';
 import { failure, type Result, success } from '../../../../src/domain/result.js';
 import { getSignalName, parseProcessStates } from '../kernel.js';
-import { NOT_EXITED, type ProcessStatus, type Stop } from '../status.js';
+import { describeProcessStatus, NOT_EXITED, type ProcessStatus, type Stop } from '../status.js';
+import { parseDetails, type UnitDetails } from './details.js';
+import { getActiveStatus, getEndedStatus, getIdleStatus } from './no-main-process.js';
+import {
+  countStarts,
+  getName,
+  listNames,
+  type Properties,
+  parseTimestamp,
+  parseUnits,
+  READY_PROPERTY,
+  START_ATTEMPT_PROPERTY,
+} from './properties.js';
 
 /** Derives the path of a process's own log file from its unit's command line, if that reveals it. */
 export type LogFileResolver = (started: { readonly command: string; readonly folder: string }) => string | null;
@@ -11,11 +23,53 @@ export type LogFileResolver = (started: { readonly command: string; readonly fol
  * each unit, separated by blank lines.
  */
 export function parseUnitStatus(output: string, name: string, resolveLogFile: LogFileResolver): Result<ProcessStatus> {
-  const properties = parseUnits(output).find((unit) => getName(unit) === name);
+  const units = parseUnits(output);
+  const properties = units.find((unit) => getName(unit) === name);
   if (!properties) return failure(`systemctl returned no status for ${name}`);
-  const status = buildStatus(properties, parseProcessStates(output));
+  const host = { ...parseDetails(output), stateCodes: parseProcessStates(output) };
+  const status = getInstanceStatus(properties, units, host) ?? buildStatus(properties, host);
   const logFile = findLogFile(properties, resolveLogFile);
   return status.ok && logFile !== null ? success({ ...status.value, logFile }) : status;
+}
+
+/** Checks whether the usual properties leave a unit's status open, because it has no main process and has not failed. */
+export function needsDetails(output: string, name: string): boolean {
+  const unit = parseUnits(output).find((one) => getName(one) === name);
+  if (unit?.get('LoadState') !== 'loaded' || Number(unit.get('MainPID')) > 0) return false;
+  const state = unit.get('ActiveState');
+  return state === 'activating'
+    ? unit.get('Result') === 'success' && (countStarts(unit) ?? 1) === 1
+    : state !== 'failed';
+}
+
+interface HostFacts extends UnitDetails {
+  readonly stateCodes: ReadonlyMap<number, string>;
+}
+
+/** A wrapper such as `postgresql.service` stays active whatever its instances do, so it has the status of the worst. */
+function getInstanceStatus(
+  wrapper: Properties,
+  units: readonly Properties[],
+  host: HostFacts,
+): Result<ProcessStatus> | null {
+  if (wrapper.get('SubState') !== 'exited') return null;
+  const parts = listNames(wrapper, 'ConsistsOf');
+  // The journal was read only for the wrapper.
+  const facts = { ...host, lastJob: null };
+  const getStatus = (unit: Properties) =>
+    unit.get('ActiveState') === 'inactive' ? getEndedStatus(unit, facts) : buildStatus(unit, facts);
+  const instances = units
+    .filter((unit) => parts.includes(unit.get('Id') ?? ''))
+    .map((unit) => ({ name: getName(unit), status: getStatus(unit) }))
+    .sort((a, b) => a.name.localeCompare(b.name));
+  const worst =
+    instances.find(({ status }) => status.ok && status.value.state !== 'running') ??
+    instances.find(({ status }) => status.ok) ??
+    instances[0];
+  if (!worst) return null;
+  const { name, status } = worst;
+  if (!status.ok) return failure(`${name}: ${status.why}`);
+  return success({ ...status.value, description: `${describeProcessStatus(status.value)} (instance ${name})` });
 }
 
 /** The ways in which systemd stops one unit because another was stopped. */
@@ -42,33 +96,31 @@ export const listUnitStops = (output: string, name: string): readonly Stop[] =>
       unit.get('TriggeredBy') ||
       getName(unit).startsWith('user@');
     const isOwn =
-      getName(unit) === name || DEPENDENCIES.some((key) => unit.get(key)?.split(' ').includes(`${name}.service`));
+      getName(unit) === name || DEPENDENCIES.some((key) => listNames(unit, key).includes(`${name}.service`));
     if (!startedAt || !exitedAt || unit.get('ActiveState') !== 'inactive' || isOnDemand || isOwn) return [];
     return { name: getName(unit), atMs: Date.parse(exitedAt), ranMs: msBetween(startedAt, exitedAt) };
   });
 
-const parseUnits = (output: string): readonly Properties[] =>
-  output.split(/\n\n+/).map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(toPropertyEntry)));
-
-const getName = (unit: Properties): string => unit.get('Id')?.replace(/\.service$/, '') ?? '';
-
-const toPropertyEntry = ([, name = '', value = '']: RegExpExecArray): [string, string] => [name, value.trim()];
-
-type Properties = ReadonlyMap<string, string>;
-
 /** systemd forgets the exit status of a stopped unit that is not enabled, so it seems never to have run. */
-function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, string>): Result<ProcessStatus> {
+function buildStatus(properties: Properties, host: HostFacts): Result<ProcessStatus> {
   const load = properties.get('LoadState');
   if (load !== 'loaded') return failure(`the load state of the node's systemd unit is ${load ?? 'unknown'}`);
-  const startedAt = parseTimestamp(properties, 'ExecMainStartTimestamp');
-  const failedStart = startedAt === null ? getFailedStart(properties) : null;
-  if (failedStart) return success(failedStart);
-  if (startedAt === null)
-    return failure("systemd has no record of the node's unit running: the unit was stopped manually or never started");
   const pid = Number(properties.get('MainPID') ?? 0);
+  if (pid === 0 && isActive(properties)) return getActiveStatus(properties, host);
+  if (properties.get('ActiveState') === 'inactive') {
+    const idle = getIdleStatus(properties, host);
+    if (idle) return success(idle);
+    // The exit of a oneshot's command is not the end of its unit.
+    if (properties.get('Type') === 'oneshot') return getEndedStatus(properties, host);
+  }
+  const startedAt = parseTimestamp(properties, 'ExecMainStartTimestamp');
+  if (startedAt === null) {
+    const failedStart = getFailedStart(properties);
+    return failedStart ? success(failedStart) : getEndedStatus(properties, host);
+  }
   const ran = { startedAt, starts: countStarts(properties) };
   if (pid !== 0) {
-    const state = stateCodes.get(pid)?.startsWith('T') ? 'paused' : 'running';
+    const state = host.stateCodes.get(pid)?.startsWith('T') ? 'paused' : 'running';
     const isStarting = state === 'running' && properties.get('ActiveState') === 'activating';
     return success({ ...ran, state, pid, ...NOT_EXITED, ...(isStarting && { isStarting }) });
   }
@@ -79,16 +131,28 @@ function buildStatus(properties: Properties, stateCodes: ReadonlyMap<number, str
     pid: null,
     ...(hasStartTimedOut(properties, startedAt)
       ? { stoppedByRequest: false, failedToStart: true }
-      : { stoppedByRequest: wasStopped(properties) }),
+      : judgeStop(properties, host)),
     finishedAt: parseTimestamp(properties, 'ExecMainExitTimestamp'),
     ...(properties.get('ActiveState') === 'activating' ? { startsAgain: true } : {}),
   });
 }
 
-/** The unit property that holds the time at which systemd last began to start the unit. */
-const START_ATTEMPT_PROPERTY = 'InactiveExitTimestamp';
-/** The unit property that holds the time at which a start last succeeded. */
-const READY_PROPERTY = 'ActiveEnterTimestamp';
+/** A job is `activating` for as long as any of its commands runs. */
+const isActive = (unit: Properties): boolean =>
+  ['active', 'reloading'].includes(unit.get('ActiveState') ?? '') ||
+  (unit.get('Type') === 'oneshot' && /^(condition|start)/.test(unit.get('SubState') ?? ''));
+
+/** A process that exits cleanly, as after `kill`, leaves its unit just as a stop does. The journal tells them apart. */
+function judgeStop(
+  unit: Properties,
+  { lastJob }: UnitDetails,
+): Pick<ProcessStatus, 'stoppedByRequest' | 'hasNoStopRecord'> {
+  const stoppedByRequest = wasStopped(unit);
+  return stoppedByRequest && lastJob && !lastJob.isStop
+    ? { stoppedByRequest: false, hasNoStopRecord: true }
+    : { stoppedByRequest };
+}
+
 export const FAILED_START_PROPERTIES = [START_ATTEMPT_PROPERTY, READY_PROPERTY];
 
 /** `Result` alone does not show this, because it is also `timeout` after a stop that timed out. */
@@ -104,6 +168,8 @@ function getFailedStart(properties: Properties): ProcessStatus | null {
   const starts = countStarts(properties);
   const isRetrying = properties.get('ActiveState') === 'activating' && (starts ?? 1) > 1;
   if (attemptedAt === null || (properties.get('ActiveState') !== 'failed' && !isRetrying)) return null;
+  const readyAt = parseTimestamp(properties, READY_PROPERTY);
+  if (!isRetrying && readyAt !== null && readyAt >= attemptedAt) return null;
   return {
     state: 'exited',
     stoppedByRequest: false,
@@ -116,11 +182,6 @@ function getFailedStart(properties: Properties): ProcessStatus | null {
     starts,
     ...(isRetrying ? { startsAgain: true } : {}),
   };
-}
-
-function countStarts(properties: Properties): number | null {
-  const restarts = properties.get('NRestarts');
-  return restarts === undefined ? null : 1 + Number(restarts);
 }
 
 /**
@@ -142,12 +203,6 @@ function getExitStatus(properties: Properties): Pick<ProcessStatus, 'exitCode' |
   const status = Number(properties.get('ExecMainStatus'));
   if (properties.get('ExecMainCode') === CLD_EXITED) return { exitCode: status, signal: null };
   return { exitCode: 128 + status, signal: getSignalName(status) };
-}
-
-/** Parses `Thu 2026-12-17 13:00:00 UTC`. The property is empty or missing if the event never happened. */
-function parseTimestamp(properties: Properties, name: string): Instant | null {
-  const [, day, time] = /(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC$/.exec(properties.get(name) ?? '') ?? [];
-  return day && time ? instant(Date.parse(`${day}T${time}Z`)) : null;
 }
 
 /**

@@ -25,8 +25,7 @@ const createStatusParser = (name: string) => {
   };
 };
 
-const NEVER_RAN_MESSAGE =
-  "systemd has no record of the node's unit running: the unit was stopped manually or never started";
+const NEVER_RAN_MESSAGE = 'the unit is inactive, and systemd has no record of its main process';
 
 describe('a systemd unit', () => {
   it.each([
