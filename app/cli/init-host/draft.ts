@@ -129,7 +129,9 @@ async function findNewUnits(
   });
   const units = (await Promise.all(probes))
     .flat()
-    .flatMap((one) => (one.isIdle && !one.open ? omit('idle units without a reachable port', one.unit) : one));
+    .flatMap((one) =>
+      one.unit.endsWith('.socket') && !one.open ? omit('idle units without a reachable port', one.unit) : one,
+    );
   for (const [why, names] of omitted)
     screen.err(
       `left out ${why}: ${[...names].slice(0, MAX_LISTED).join(', ')}${names.size > MAX_LISTED ? ' and more' : ''}`,

@@ -3,6 +3,7 @@ import type { SharedHosts } from '../../config/shared-hosts.js';
 import { describeHost } from './connect.js';
 import { draftPack, findPack } from './pack.js';
 import { findHelped, type ProbedUnit } from './units.js';
+import { draftValidator } from './validators.js';
 
 export interface HostService {
   readonly name: string;
@@ -75,6 +76,7 @@ export async function draftPlain(found: Units, shared: SharedHosts): Promise<Hos
   const hasPorts = !ports.includes(undefined);
   const pack = findPack(first.unit);
   const packLines = pack ? await draftPack(pack, { host: first.host, nodeCount: units.length, hasPorts }) : [];
+  const validator = pack ? null : await draftValidator(units);
   const open = ports.filter(Boolean).join(', ');
   const failing = units.find(({ httpStatus = 0 }) => isServerError(httpStatus));
   const hasPage = units.every(({ httpStatus = 400 }) => httpStatus < 400 || isServerError(httpStatus));
@@ -92,6 +94,7 @@ export async function draftPlain(found: Units, shared: SharedHosts): Promise<Hos
     lines: [
       ...formatSettings(describeNodes(units, shared)),
       ...packLines,
+      ...(validator?.lines ?? []),
       ...(unused.length > 0 && !pack
         ? [`# Ports that Medic does not check, or cannot reach: ${unused.slice(0, 8).join(', ')}`]
         : []),
@@ -104,9 +107,10 @@ export async function draftPlain(found: Units, shared: SharedHosts): Promise<Hos
       helpers && `helper ${helpers}`,
       open && `port ${open}${plainPort ? ' (TLS)' : ''}`,
       pack && `${pack.name} pack${packLines[0]?.startsWith('#') ? ' (commented out: no reachable port)' : ''}`,
+      validator?.summary,
       hasPage && 'checks GET /',
       failing && `GET / now returns ${failing.httpStatus} on ${failing.host.entry.name}`,
-      units.some(({ isIdle }) => isIdle) && "idle until a connection such as Medic's starts it",
+      units.some(({ isIdle }) => isIdle) && `idle until a connection ${open && "such as Medic's "}starts it`,
     ]
       .filter(Boolean)
       .join(', '),

@@ -3,6 +3,7 @@
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
 
 source ../../../src/host/scripts/tools.sh
+source ../../../src/host/scripts/unit-process.sh
 
 # list_units TYPE STATE
 list_units() {
@@ -43,23 +44,39 @@ list_data_folders() {
 
 # Prints the main process of the service $1, with its user and name, and the service's unit file, ties and data.
 describe_service() {
-  local pid user program
+  local pid user program ties
   pid=$(systemctl show -p MainPID -- "$1")
   pid=${pid#MainPID=}
+  if [ "$pid" = 0 ]; then
+    pid=$(find_unit_process "${1%.service}")
+  fi
+  pid=${pid:-0}
   user=$(stat -c %u "/proc/$pid" 2> /dev/null) || user=-
   program=$(cat "/proc/$pid/comm" 2> /dev/null)
   echo "unit $1 $pid $user $program"
   echo "file $1 $(systemctl show -p FragmentPath -- "$1")"
-  echo "ties $1 $(systemctl show -p Requires -p Wants -p PartOf -- "$1" | tr '\n' ';')"
+  ties=$(systemctl show -p Requires -p Wants -p PartOf -p TriggeredBy -p DefaultDependencies -- "$1")
+  echo "ties $1 ${ties//$'\n'/;};"
   list_data_folders "$1" "$pid"
 }
 
 # `ss` names another user's process only for root, so it runs with sudo where that needs no password.
 list_listeners() {
-  if [ "$(id -u)" != 0 ] && sudo -n ss -ltnpe 2> /dev/null; then
+  if [ "$(id -u)" != 0 ] && sudo -n -l ss "$1" > /dev/null 2>&1 && sudo -n ss "$1" 2> /dev/null; then
     return
   fi
-  ss -ltnpe
+  ss "$1"
+}
+
+# Prints the active services whose start command has exited, but has left a process behind.
+list_launchers() {
+  local unit groups
+  groups=$(cat /proc/[0-9]*/cgroup 2> /dev/null)
+  list_units service exited | while read -r unit _; do
+    if [[ $groups == *"/$unit"* ]]; then
+      echo "$unit"
+    fi
+  done
 }
 
 # A draft that lacks a data directory would leave it unguarded.
@@ -77,15 +94,18 @@ if ! command -v ss > /dev/null; then
 fi
 
 echo "host $(uname -n) $(id -u)"
-echo "$services" | while read -r unit _; do
+{ echo "$services"; list_launchers; } | while read -r unit _; do
   describe_service "$unit"
 done
 list_units socket active | while read -r unit _; do
-  echo "socket $unit $(systemctl show -p Listen -p ListenStream -p Triggers -p Accept -- "$unit" | tr '\n' ' ')"
+  settings=$(systemctl show -p Listen -p ListenStream -p Triggers -p Accept -p DefaultDependencies -- "$unit")
+  echo "socket $unit ${settings//$'\n'/ }"
 done
 list_units service failed | sed 's/^/failed /'
 
-listeners=$(list_listeners) || exit 3
+listeners=$(list_listeners -ltnpe) || exit 3
+# UDP ports and Unix sockets. A client also has Unix sockets for datagrams, so those do not count.
+listeners+=$'\n'$(list_listeners -luxnpe | grep -E '^(udp|u_str|u_seq) ')
 echo "$listeners"
 for pid in $(echo "$listeners" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u); do
   echo "process $pid $(grep -E '^0::|name=systemd' "/proc/$pid/cgroup" 2> /dev/null | tr '\n' ' ')"

@@ -1,4 +1,4 @@
-/** A systemd service that is running, or that a TCP socket starts. */
+/** A systemd service that is running, or that a socket starts. */
 export interface SurveyedUnit {
   /** Without `.service`. It is the socket's name if each connection starts a service of its own. */
   readonly unit: string;
@@ -10,6 +10,10 @@ export interface SurveyedUnit {
   readonly program: string;
   /** Lowest port first. */
   readonly sockets: readonly Socket[];
+  /** It takes requests on a UDP port or a Unix socket, and is not part of the early boot. */
+  readonly hasOtherSocket: boolean;
+  /** A timer started it. */
+  readonly isJob: boolean;
   /** The folders in which it was seen to keep data. It may have others. */
   readonly dataDirs: readonly string[];
   /** The services that want its socket, or that it is `PartOf`. */
@@ -35,6 +39,7 @@ const UNIT_LINE = /^unit (\w[\w.@-]{0,200})\.service (\d+) (\S+) ?(.*)$/gm;
 const CUSTOM_FILE_LINE = /^file (?!snap\.)(\S+)\.service FragmentPath=\/(?!(?:usr\/)?lib\/|run\/|nix\/)/gm;
 const DATA_LINE = /^data (\S+)\.service ((?:\/[\w.@+-]{1,200}){2,20})$/gm;
 const SOCKET_LINE = /^LISTEN +\d+ +\d+ +\[?([\da-f.:*]+)\]?(?:%\S+?)?:(\d+) (.*)$/gm;
+const OTHER_SOCKET_LINE = /^(?:udp|u_str|u_seq) .*$/gm;
 
 /** Parses the output of survey.sh. */
 export function parseSurvey(output: string): HostSurvey {
@@ -49,11 +54,15 @@ export function parseSurvey(output: string): HostSurvey {
   const ties = parseTies(output);
   const activated = mapActivatedPorts(output);
   const groups = new Map([...output.matchAll(/^process (\d+) (.*)$/gm)].map(([, pid, group]) => [pid, group]));
-  const sockets = [...output.matchAll(SOCKET_LINE)].map(([, address = '', port, details = '']) => {
+  const findHolders = (details: string) => {
     const holders = [...details.matchAll(/\("(.*?)",pid=(\d+)/g)].filter(([, , pid]) => pid !== '1');
     const paths = [...holders.map(([, , pid]) => groups.get(pid)), /\bcgroup:(\S+)/.exec(details)?.[1]];
     const names = paths.flatMap((path) => path?.split(/[/ ]/).reverse() ?? []);
     const byGroup = names.flatMap((name) => running.filter(({ unit }) => `${unit}.service` === name));
+    return { holders, byGroup };
+  };
+  const sockets = [...output.matchAll(SOCKET_LINE)].map(([, address = '', port, details = '']) => {
+    const { holders, byGroup } = findHolders(details);
     // Without root or cgroup v2, only the socket's user is visible. That is enough if the user runs a single unit.
     const user = holders.length === 0 ? /\buid:(\d+)/.exec(details)?.[1] : undefined;
     const byUser = running.filter(({ owner }) => owner === user);
@@ -69,7 +78,13 @@ export function parseSurvey(output: string): HostSurvey {
     };
   });
   sockets.sort((a, b) => a.socket.port - b.socket.port || rankAddress(a.socket) - rankAddress(b.socket));
-  const units = [...new Set([...running, ...sockets].flatMap(({ unit }) => unit ?? []))].map((unit) => {
+  const otherServers = [
+    ...[...output.matchAll(OTHER_SOCKET_LINE)].flatMap(([line]) => findHolders(line).byGroup[0]?.unit ?? []),
+    ...listOtherActivated(output),
+  ];
+  const names = [...[...running, ...sockets].flatMap(({ unit }) => unit ?? []), ...otherServers];
+  const units = [...new Set(names)].map((unit) => {
+    const { isEarly = false, isJob = false } = ties.find((one) => one.unit === unit) ?? {};
     const own = sockets.filter((one) => one.unit === unit);
     const main = running.find((one) => one.unit === unit);
     const program = own[0]?.program ?? main?.program ?? '';
@@ -78,6 +93,8 @@ export function parseSurvey(output: string): HostSurvey {
       program,
       isCustom: custom.includes(unit),
       isIdle: !main,
+      isJob,
+      hasOtherSocket: otherServers.includes(unit) && !isEarly,
       sockets: own.map(({ socket }) => socket),
       dataDirs: data.flatMap(([, owner, folder = '']) => (owner === unit ? folder : [])),
       serves: listServed(unit, ties),
@@ -92,12 +109,20 @@ interface Ties {
   readonly unit: string;
   readonly wants: readonly string[];
   readonly partOf: readonly string[];
+  readonly isEarly: boolean;
+  readonly isJob: boolean;
 }
 
 const parseTies = (output: string): Ties[] =>
   [...output.matchAll(/^ties (\S+)\.service (.*)$/gm)].map(([, unit = '', settings = '']) => {
     const list = (key: string) => new RegExp(`\\b${key}=([^;]*)`).exec(settings)?.[1]?.split(' ') ?? [];
-    return { unit, wants: [...list('Requires'), ...list('Wants')], partOf: list('PartOf') };
+    return {
+      unit,
+      wants: [...list('Requires'), ...list('Wants')],
+      partOf: list('PartOf'),
+      isEarly: list('DefaultDependencies').includes('no'),
+      isJob: list('TriggeredBy').some((one) => one.endsWith('.timer')),
+    };
   });
 
 function listServed(unit: string, ties: readonly Ties[]): string[] {
@@ -118,5 +143,12 @@ function mapActivatedPorts(output: string): ReadonlyMap<number, string> {
     }),
   );
 }
+
+/** Lists the services that a UDP port or a Unix socket starts. */
+const listOtherActivated = (output: string): string[] =>
+  [...output.matchAll(/^socket \S+ (.*)$/gm)]
+    .flatMap(([, settings = '']) => (/Accept=yes|DefaultDependencies=no/.test(settings) ? [] : settings))
+    .filter((settings) => /Listen=(\/\S+ \(Stream\)|\S*:\d+ \(Datagram\))|ListenStream=\//.test(settings))
+    .flatMap((settings) => /\bTriggers=(\w[\w.@-]{0,200})\.service/.exec(settings)?.[1] ?? []);
 
 const rankAddress = ({ address }: Socket): number => (address === null ? 0 : address.includes(':') ? 2 : 1);

@@ -13,23 +13,33 @@ const HTTPS_PORTS = [443, 8443];
 /** The host's own plumbing, and Medic. The ports of a container engine belong to its containers. */
 const SYSTEM_UNITS =
   /^(sshd?|systemd-.*|user|dbus(-broker)?|crond?|(.*-)?getty|polkit|r?syslog|rpcbind|rpc-statd|docker|containerd|snapd|medic(-worker)?)(@.*)?$/;
+/** More plumbing, which listens only on UDP ports or Unix sockets. */
+const LOCAL_SYSTEM_UNITS =
+  /^(chronyd?|(open)?ntp(d|sec)?|networking|ifup|dhcpcd|dhclient|NetworkManager|wpa_supplicant|avahi-daemon|acpid|irqbalance|uuidd|iscsi(d|uio)|multipathd|pcscd|nscd|nslcd|sssd.*|gssproxy|tuned|mcelog|syslog-ng|libstoragemgmt|podman|lxd|snap\.lxd\..*|libvirtd|virt[a-z]+d|cloud-init.*|google-.*)(@.*)?$/;
 const MONITORING =
   /^(prometheus.*|alertmanager|grafana-agent|alloy|promtail|telegraf|collectd|netdata|cadvisor|vmagent|vector|otelcol.*|(datadog|zabbix|elastic|td|pmm|amazon-cloudwatch|amazon-ssm|check[-_]mk)-agent.*|newrelic-infra|(file|metric|audit|packet)beat|fluent(d|-bit)|(nagios-)?nrpe.*|munin-node|snmpd|monit)(@.*)?$/;
 const EXPORTER = /[-_]exporter([-@].*)?$/;
-/** Packaged programs that run an application, often without a TCP port. */
+/** Packaged programs that run an application, often on a Unix socket, whose owner only root can see. */
 const APPLICATION_SERVERS = /^(php.*-fpm|uwsgi|gunicorn|celery|sidekiq|supervisor)/;
 /** MySQL blocks an address that keeps connecting without logging in. */
 const NEVER_PROBED = /^(mysqld|mariadbd)$/;
 const NOT_HTTP = /^(memcached|postgres|pgbouncer|mongo[ds]|master|exim4?|named|dnsmasq|slapd|mosquitto)$/;
 
-type UnitKind = 'service' | 'system services' | 'monitoring' | 'packaged units without a port';
+type UnitKind =
+  | 'service'
+  | 'system services'
+  | 'monitoring'
+  | 'jobs that a timer starts'
+  | 'packaged units without a port';
 
-export function classifyUnit({ unit: name, sockets, isCustom }: SurveyedUnit): UnitKind {
+export function classifyUnit({ unit: name, sockets, isCustom, isJob, hasOtherSocket }: SurveyedUnit): UnitKind {
   const unit = name.replace(/\.socket$/, '');
   if (SYSTEM_UNITS.test(unit)) return 'system services';
   // Without a port, it exports something other than metrics.
   if (MONITORING.test(unit) || (EXPORTER.test(unit) && sockets.length > 0)) return 'monitoring';
-  const isWanted = sockets.length > 0 || isCustom || APPLICATION_SERVERS.test(unit) || findPack(unit);
+  const listens = sockets.length > 0 || (hasOtherSocket && !LOCAL_SYSTEM_UNITS.test(unit));
+  if (isJob && !listens) return 'jobs that a timer starts';
+  const isWanted = listens || isCustom || APPLICATION_SERVERS.test(unit) || findPack(unit);
   return isWanted ? 'service' : 'packaged units without a port';
 }
 
