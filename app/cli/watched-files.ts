@@ -72,7 +72,8 @@ async function read({ subjectContexts, hostIndexes }: Inquiry, host: string, und
   const access = residents[0] ?? subjectContexts.get(`host.${host}`);
   if (!access?.hostSettings) throw fail('medic.yaml has no login to a host with that name');
   const index = hostIndexes.find(access, host);
-  if (!index) throw fail('Medic has no login to it, or its services have `snapshotInterval: off`');
+  if (!index || hostIndexes.isOff(index))
+    throw fail('Medic has no login to it, or its services have `snapshotInterval: off`');
   const files = await index.read();
   if (!files.ok) throw fail(files.why);
   const services = await Promise.all(residents.map((context) => describeService(context, host)));

@@ -7,12 +7,14 @@ import { memoize } from '../../src/domain/memoize.js';
 import type { DependencyGraph } from '../../src/drift/connections/graph.js';
 import { HostIndex } from '../../src/drift/host-index/host-index.js';
 import type { HostSight } from '../../src/drift/host-index/host-reports.js';
-import { openIndexStore } from '../../src/drift/host-index/store.js';
+import { type IndexStore, openIndexStore } from '../../src/drift/host-index/store.js';
 import type { ChangeLog } from '../../src/evidence/change-log.js';
 import type { ObjectStore } from '../../src/evidence/object-store.js';
-import { openSeenLog } from '../../src/evidence/seen-changes.js';
+import { type LogSeen, openSeenLog } from '../../src/evidence/seen-changes.js';
 import { isLimited } from '../../src/host/access.js';
+import type { Host } from '../../src/host/host.js';
 import type { HostSettings } from '../../src/host/settings.js';
+import { keepUpWith } from '../../src/util/stragglers.js';
 import { getMachineAddress } from '../config/hosts.js';
 import { listRelated } from './next-door.js';
 import type { WorkerSettings } from './settings.js';
@@ -28,13 +30,21 @@ interface Deps {
 }
 
 const MAX_SERVICES = 1_000;
+const MAX_LOGGED = 100;
+/** These come first even if no change is logged for them, because the latest may not have been seen yet. */
+const CLOSEST_HOSTS = 3;
+
+const NO_STORE: IndexStore = { read: async () => null, write: async () => {}, renew: async () => false };
+
+const locate = (host: HostSettings): string =>
+  host.transport === 'local' && !host.container ? hostname() : getMachineAddress(host);
 
 const mayUseRoot = ({ sudo, access, container }: HostSettings): boolean => sudo && !container && !isLimited(access);
 
 /** Entries share an index only if they reach the same files with the same rights, whatever they call the host. */
 function identify(host: HostSettings): string {
-  const { transport, container, ssh: { address, user, config, jump } = {} } = host;
-  const place = transport === 'local' ? hostname() : getMachineAddress(host);
+  const { container, ssh: { address, user, config, jump } = {} } = host;
+  const place = locate(host);
   const login = JSON.stringify([container && [container, address], user, config, jump, mayUseRoot(host)]);
   return `${place.slice(0, 100)}-${createHash('sha256')
     .update(place + login)
@@ -44,7 +54,8 @@ function identify(host: HostSettings): string {
 
 /** Opens each host's index once, for all of its services and its own tickets. */
 export class HostIndexes {
-  readonly #byId = new Map<string, HostIndex | undefined>();
+  readonly #byId = new Map<string, HostIndex>();
+  readonly #off = new WeakSet<HostIndex>();
   readonly #byEntry = new WeakMap<HostSettings, string>();
 
   constructor(
@@ -57,12 +68,57 @@ export class HostIndexes {
     this.#byId.clear();
   }
 
-  /** Returns `undefined` if there is no login, or if every service on the host has `snapshotInterval: off`. */
+  /** Returns `undefined` if there is no login. */
   find({ hosts, hostSettings }: HostAccess, name: string): HostIndex | undefined {
     const [host, entry] = [hosts.get(name), hostSettings?.find((one) => one.name === name)];
     if (!host || !entry) return undefined;
     const id = this.#identify(entry);
-    if (this.#byId.has(id)) return this.#byId.get(id);
+    const index = this.#byId.get(id) ?? this.#open(id, host, entry);
+    this.#byId.set(id, index);
+    return index;
+  }
+
+  /** Checks for a host whose services all have `snapshotInterval: off`. Only its own tickets read it, and nothing is stored. */
+  isOff(index: HostIndex): boolean {
+    return this.#off.has(index);
+  }
+
+  /** @param access - The service's own hosts. */
+  openSight(contexts: SubjectContexts, service: string, access: HostAccess, graph?: DependencyGraph): HostSight {
+    return {
+      findIndex: (host) => this.find(access, host),
+      isOpen: (host) => surveyHosts(contexts, service).isOpen(getSubjectContext(contexts, service), host),
+      listOthers: async (host, sinceMs) => {
+        const { isOpen } = surveyHosts(contexts, service);
+        const seen = new Set([this.find(access, host)]);
+        const listHosts = (of: HostAccess) =>
+          (of.hostSettings ?? []).flatMap(({ name }) => {
+            const index = this.find(of, name);
+            if (!index || seen.has(index) || this.isOff(index) || !isOpen(of, name)) return [];
+            seen.add(index);
+            return { host: name, index };
+          });
+        const { otherHosts, environment } = getSubjectContext(contexts, service);
+        const services = graph ? await listRelated(contexts, graph, { service, host }) : [];
+        const related = services.flatMap(({ context }) => listHosts(context));
+        // Medic does not learn every dependency. A lookup in DNS, for one, leaves no connection to see.
+        const unrelated = [...listVisibleServices(contexts, service), otherHosts ?? []].flat().flatMap(listHosts);
+        const rest = [...related.splice(CLOSEST_HOSTS), ...unrelated];
+        const edited = rest.length > 1 ? await this.#listEditedHosts(environment, sinceMs) : [];
+        return [...related, ...rest.sort((a, b) => edited.lastIndexOf(b.host) - edited.lastIndexOf(a.host))];
+      },
+    };
+  }
+
+  /** Oldest first. The log also has what other workers saw. It only decides an order, so it may fail. */
+  async #listEditedHosts(environment: string | undefined, sinceMs: number): Promise<readonly string[]> {
+    const { changeLog, now } = this.deps;
+    const reading = changeLog.list({ environment, sinceMs, untilMs: now(), limit: MAX_LOGGED });
+    const { changes = [] } = (await keepUpWith(Promise.resolve(), reading)) ?? {};
+    return changes.flatMap(({ kind, host }) => (kind === 'edit' && host) || []).reverse();
+  }
+
+  #open(id: string, host: Host, entry: HostSettings): HostIndex {
     const { settings, deps } = this;
     const isHere = (one: HostSettings) => this.#identify(one) === id;
     const services = settings.subjects.filter((one) => one.hosts.some(isHere));
@@ -73,54 +129,34 @@ export class HostIndexes {
       ...entries.flatMap(({ excludePaths = [] }) => excludePaths),
       ...(entry.transport === 'local' && !entry.container ? settings.ownPaths : []),
     ];
-    const openLog = memoize((service?: string) => {
+    const openLog = memoize((service?: string): LogSeen | undefined => {
       const owner = service === undefined ? (services[0] ?? known[0]) : services.find((one) => one.name === service);
-      if (!owner) return undefined;
+      if (!owner || (service === undefined && this.#isDivided(entry))) return undefined;
       const log = openSeenLog(deps.changeLog, { ...deps, environment: owner.environment, service });
-      const ownName = ('hosts' in owner && owner.hosts.find(isHere)?.name) || name;
-      return ((changes) => log(changes.map((one) => ({ ...one, host: ownName })))) satisfies typeof log;
+      const { name } = ('hosts' in owner && owner.hosts.find(isHere)) || entry;
+      return (changes) => log(changes.map((one) => ({ ...one, host: name })));
     }, MAX_SERVICES);
     const isOff = services.length > 0 && services.every(({ snapshotInterval }) => snapshotInterval === 'off');
-    const index = isOff
-      ? undefined
-      : new HostIndex({
-          ...deps,
-          host,
-          mayUseRoot: mayUseRoot(entry),
-          isContainer: entry.container !== undefined,
-          excluded: [...new Set(excluded)].sort(),
-          readAsRoot: entries.every(({ readAsRoot = true }) => readAsRoot),
-          store: openIndexStore(deps.objects, id),
-          openLog: deps.isOnDemand ? undefined : openLog,
-        });
-    this.#byId.set(id, index);
+    const index = new HostIndex({
+      ...deps,
+      host,
+      mayUseRoot: mayUseRoot(entry),
+      isContainer: entry.container !== undefined,
+      excluded: [...new Set(excluded)].sort(),
+      readAsRoot: entries.every(({ readAsRoot = true }) => readAsRoot),
+      store: isOff ? NO_STORE : openIndexStore(deps.objects, id),
+      openLog: deps.isOnDemand || isOff ? undefined : openLog,
+    });
+    if (isOff) this.#off.add(index);
     return index;
   }
 
-  /** @param access - The service's own hosts. */
-  openSight(contexts: SubjectContexts, service: string, access: HostAccess, graph?: DependencyGraph): HostSight {
-    return {
-      findIndex: (host) => this.find(access, host),
-      isOpen: (host) => surveyHosts(contexts, service).isOpen(getSubjectContext(contexts, service), host),
-      listOthers: async (host) => {
-        const { isOpen } = surveyHosts(contexts, service);
-        const listHosts = (of: HostAccess) =>
-          (of.hostSettings ?? []).flatMap(({ name }) => {
-            const index = this.find(of, name);
-            return index && isOpen(of, name) ? { host: name, index } : [];
-          });
-        const { otherHosts } = getSubjectContext(contexts, service);
-        const related = graph ? await listRelated(contexts, graph, { service, host }) : [];
-        // Medic does not learn every dependency. A lookup in DNS, for one, leaves no connection to see.
-        const rest = [...listVisibleServices(contexts, service), ...(otherHosts ? [otherHosts] : [])]
-          .flatMap(listHosts)
-          .sort((a, b) => b.index.lastChangeMs - a.index.lastChangeMs);
-        const seen = new Set([this.find(access, host)]);
-        return [...related.flatMap(({ context }) => listHosts(context)), ...rest].filter(
-          ({ index }) => !seen.has(index) && seen.add(index),
-        );
-      },
-    };
+  /** If a machine's services may not all see each other, a file that none of them claims could be a hidden one's. */
+  #isDivided(entry: HostSettings): boolean {
+    const residents = this.settings.subjects.filter(({ hosts }) => hosts.some((one) => locate(one) === locate(entry)));
+    return (
+      residents.length > 1 && residents.some((one) => one.private || one.environment !== residents[0]?.environment)
+    );
   }
 
   #identify(entry: HostSettings): string {

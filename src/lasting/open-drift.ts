@@ -74,7 +74,7 @@ const NO_BASELINES: BaselineStore = { read: async () => null, write: async () =>
 export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const { subject, observer, hosts } = open;
   if (!subject.describeNodes || hosts.size === 0) return open;
-  const { now, secrets, watch, interval, logSeen } = deps;
+  const { now, secrets, watch, interval, logSeen, sight } = deps;
   const hasPods = subject.tools?.includes(DIFF_API);
   const describeNodes = (state: unknown) => listNodes(open, state);
   const store = interval === 'off' ? NO_BASELINES : openBaselineStore(deps.objects, subject.name, hosts);
@@ -83,7 +83,6 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const onSecrets = nodeSecrets.remember.bind(nodeSecrets);
   const settleMs = SETTLE_SAMPLES * watch.sampleMs;
   const getHash = () => openKeyedHash(deps.objects);
-  const sight = interval === 'off' ? undefined : deps.sight;
   const findIndex = sight?.findIndex;
   const onReading =
     logSeen && interval !== 'off' ? watchNodeChanges(subject.name, { ...deps, hosts, findIndex, logSeen }) : undefined;
@@ -104,7 +103,6 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     ...shared,
     signal: closing.signal,
     service: subject.name,
-    isHostOpen: sight?.isOpen,
     findValidator: (node) => (last ? findValidator(subject, last.state, node) : null),
     getPollMs: (nodes) => Math.max(FILE_POLL_SAMPLES * watch.sampleMs, (nodes * MIN_SPACING_MS) / 10),
   });
@@ -287,9 +285,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     },
     async planRestoration(name, path, signal) {
       const target = await findNode(name, signal);
-      return target
-        ? comparer.planRestoration(target, path, sight?.isOpen(target.node.host) === true, signal)
-        : failure(`${name} has no snapshots`);
+      return target ? comparer.planRestoration(target, path, signal) : failure(`${name} has no snapshots`);
     },
     async listData(names, signal) {
       const nodes = describeNodes(last?.state ?? (await readState(signal))).filter(({ host }) => names.includes(host));

@@ -15,8 +15,6 @@ import { type Validation, type Validator, validate } from './validator.js';
 
 export interface RestartCheckDeps extends CollectDeps {
   readonly store: BaselineStore;
-  /** `false` if only the node's own files on a host may be shown. */
-  readonly isHostOpen?: (host: string) => boolean;
 }
 
 /** A running node, with what its validator says about the files that have changed under it. */
@@ -67,7 +65,9 @@ export async function inspectStartFiles(
   const files = hasHostChanged ? await index?.read(0) : undefined;
   const isOpen = hasHostChanged && validator && deps.isHostOpen?.(node.host) !== false;
   const isListed = (path: string) => !changed.includes(path) && (isOpen || isNearby(snapshot, path));
-  const others = files?.ok ? listChangesSince(files.value, Math.max(startedAtMs, files.value.sinceMs), isListed) : [];
+  const others = files?.ok
+    ? listChangesSince(files.value, { sinceMs: startedAtMs, latestMs: deps.now() }, isListed)
+    : [];
   const found = { snapshot, healthy, changed, others, hostChangedAtMs };
   const hasChanged = changed.length > 0 || (validator ? hasHostChanged : others.length > 0);
   if (!hasChanged || hasPassed?.(snapshot, hostChangedAtMs)) return { ...found, validation: { verdict: 'valid' } };

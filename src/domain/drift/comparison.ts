@@ -320,6 +320,9 @@ export const FURTHER_NODES = 'changes on further nodes';
 /** The item of `notChecked` that says that a note asking to keep a change may have been missed. */
 export const NOTES = 'notes on the host';
 
+/** The item of `notChecked` that says that the host's index could not be brought up to date. */
+export const INDEXED_FILES = 'other configuration files';
+
 /** The `source` of an error with which the service's validator rejects the files that the node would start with. */
 export const CONFIG_CHECK = 'configuration check';
 

@@ -4,6 +4,7 @@ import {
   type FactKind,
   getDifferenceKey,
   type Hunk,
+  INDEXED_FILES,
   NETWORK_KINDS,
   type NeighbourChanges,
 } from '../../domain/drift/comparison.js';
@@ -17,6 +18,7 @@ import {
   listChangesSince,
   mergeDifferences,
   planIndexedRestoration,
+  toReference,
 } from '../host-index/node-view.js';
 import { type CollectDeps, type Collection, collect, describeIdentity, takeSnapshot } from '../snapshot/collect.js';
 import { type ErrorOptions, listErrors, listReadLogs } from '../snapshot/errors.js';
@@ -213,9 +215,7 @@ export class NodeComparer {
       ...(notices.length > 0 && { notices }),
       notChecked: [
         ...notChecked,
-        ...(collection.hostFiles?.ok === false
-          ? [{ what: 'other configuration files', why: collection.hostFiles.why }]
-          : []),
+        ...(collection.hostFiles?.ok === false ? [{ what: INDEXED_FILES, why: collection.hostFiles.why }] : []),
         ...listUnreadFiles(collection, context),
         ...listBaselineGaps(collection, baseline),
         ...unreadPeers.map((name) => ({ what: `differences from ${name}`, why: 'it was slow or could not be read' })),
@@ -278,11 +278,10 @@ export class NodeComparer {
     const verdict = compareFact(fact, context);
     if (!baseline || !PATH_KINDS.includes(fact.kind) || ['same', 'differs'].includes(verdict.outcome)) return verdict;
     const files = await this.#deps.findIndex?.(node.host)?.read();
-    return (files?.ok && compareIndexedFact(files.value, fact, baseline.atStart, current)) || verdict;
+    return (files?.ok && compareIndexedFact(files.value, fact, baseline, current)) || verdict;
   }
 
-  /** @param isHostOpen - `false` if only the node's own files may be shown. */
-  async planRestoration(target: NodeInCluster, path: string, isHostOpen: boolean, signal?: AbortSignal) {
+  async planRestoration(target: NodeInCluster, path: string, signal?: AbortSignal) {
     const baseline = await this.#deps.store.read(target.node);
     const isInSnapshot = baseline?.atStart.lines[path] ?? baseline?.latest.lines[path];
     const files = isInSnapshot ? undefined : await this.#deps.findIndex?.(target.node.host)?.read();
@@ -296,8 +295,8 @@ export class NodeComparer {
     const { records, snapshot } = (await this.#read(target, signal, options)).collection;
     const current = { snapshot, realPath: records.all('real').get(path) ?? path, text: records.all('text').get(path) };
     const own = planRestoration(path, baseline, current);
-    if (own.ok || !remembered || !(isHostOpen || isNearby(snapshot, path))) return own;
-    return planIndexedRestoration(remembered, path, baseline?.atStart, current);
+    if (own.ok || !remembered || !(this.#deps.isHostOpen?.(target.node.host) || isNearby(snapshot, path))) return own;
+    return planIndexedRestoration(remembered, path, baseline, current);
   }
 
   /** Reads a node's configuration only so that `onSecrets` receives its secrets. */
@@ -412,7 +411,7 @@ function listAllDifferences({ hostFiles }: Collection, context: CompareContext):
   const { current, baseline, isFailing } = context;
   const own = listDifferences(context);
   if (!baseline || !hostFiles?.ok) return own;
-  const changes = listChangesSince(hostFiles.value, Date.parse(baseline.atStart.at), (path) => isNearby(current, path));
+  const changes = listChangesSince(hostFiles.value, toReference(baseline), (path) => isNearby(current, path));
   return mergeDifferences(
     own,
     changes.flatMap((one) => toDifferences(one, isFailing)),

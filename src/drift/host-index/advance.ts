@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
-import { findAudience } from './contents.js';
+import { getAudience } from '../../policy/secret-files.js';
+import { listSteps } from '../snapshot/file-access.js';
 import { type FileChange, isSameVersion } from './differences.js';
 import {
   createCoverage,
@@ -57,7 +58,7 @@ export function advance(
   for (const [path, before] of Object.entries(earlier.current)) {
     if (entries.has(path)) continue;
     if (isCovered(path)) record(path, before, null);
-    else if (isUnder(path, scope.closed)) current[path] = before;
+    else if (isUnder(path, scope.closed) || (scope.lacksNamed && !isUnder(path, scope.roots))) current[path] = before;
     else delete past[path];
   }
   return { files: { ...earlier, atMs, digest, scope, current, past: forgetOldest(past, atMs) }, changes };
@@ -92,9 +93,10 @@ export function restrict(files: HostFiles, { excluded, readAsRoot = true }: Rest
   const entries = new Map(Object.entries(files.current));
   const withhold = (path: string, version: FileVersion): FileVersion => {
     if (readAsRoot || version.content?.kind !== 'text') return version;
-    const isOpen = [version, entries.get(path) ?? version].every(
-      (one) => findAudience(entries, path, one) === 'everyone',
-    );
+    const folders = listSteps(posix.dirname(path)).map((folder) => entries.get(folder));
+    const isOpen =
+      [version, entries.get(path) ?? version].every(({ mode }) => getAudience(mode) === 'everyone') &&
+      folders.every((folder) => folder?.entry === 'directory' && /[1357]$/.test(folder.mode));
     return isOpen ? version : { ...version, content: { kind: 'withheld', hasSecrets: version.content.hasSecrets } };
   };
   const current: Record<string, FileVersion> = Object.create(null);

@@ -1,15 +1,14 @@
-import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { Audience } from '../../domain/text/file-shapes.js';
+import { instant } from '../../domain/ids.js';
 import { listSecretValues } from '../../domain/text/redact.js';
 import { KEY_FILE_PATTERN } from '../../policy/classifiers/restricted-paths.js';
-import { getAudience, hasSecretName, redactFile } from '../../policy/secret-files.js';
+import { getAudience, hasSecretName } from '../../policy/secret-files.js';
 import { buildShellScript } from '../../util/shell-file.js';
 import { describeCertificate, mayRead } from '../snapshot/path-facts.js';
 import type { Records } from '../snapshot/records.js';
 import { takeWithin } from '../snapshot/script/build-script.js';
-import { joinLines, redactLines } from '../snapshot/secrets.js';
-import { type Content, type FileVersion, getStamp, isUnder, LIMITS } from './files.js';
+import { getDigest, joinLines, redactLines } from '../snapshot/secrets.js';
+import { type Content, type FileVersion, getLinkTarget, getStamp, isUnder, LIMITS } from './files.js';
 import { type Login, runIndexScript } from './list-files.js';
 
 type Entries = ReadonlyMap<string, FileVersion>;
@@ -26,13 +25,6 @@ const WORTH_OPENING = /\.(pem|crt|cer|env|cnf|ya?ml|json|properties)$/;
 function describeUnopened(path: string, { sizeBytes }: FileVersion): Content | undefined {
   if (KEY_FILE.test(path) || (hasSecretName(path) && !WORTH_OPENING.test(path))) return { kind: 'secret' };
   return sizeBytes > LIMITS.fileBytes ? { kind: 'large' } : undefined;
-}
-
-/** A file is for everyone only if every folder above it is known to be. */
-export function findAudience(entries: Entries, path: string, { mode }: FileVersion): Audience {
-  for (let folder = posix.dirname(path); folder !== '/'; folder = posix.dirname(folder))
-    if (!/[1357]$/.test(entries.get(folder)?.mode ?? '')) return 'restricted';
-  return getAudience(mode);
 }
 
 /** Reads and redacts a host's files. It keeps the secrets that it finds, in memory only, to mask them elsewhere too. */
@@ -67,10 +59,7 @@ export class ContentReader {
     for (const [path, version] of select(entries, opened)) {
       const records = fetched.get(path);
       if (!records) continue;
-      const content = parseContent(records, path, findAudience(entries, path, version), [
-        ...this.#ownSecrets,
-        ...found,
-      ]);
+      const content = parseContent(records, path, version, [...this.#ownSecrets, ...found]);
       const hasSecrets = Boolean(this.#found.get(path)?.values.length);
       if (!hasSecrets) this.#found.delete(path);
       contents.set(path, { ...content, ...(hasSecrets && { hasSecrets }) });
@@ -80,7 +69,12 @@ export class ContentReader {
   }
 
   /** Lists the secrets in some folders. Only the files that may have one, and that this process has not seen, are read. */
-  async listSecrets(entries: Entries, folders: readonly string[]): Promise<readonly string[]> {
+  async listSecrets(entries: Entries, given: readonly string[]): Promise<readonly string[]> {
+    const folders = [...given];
+    for (const [path, version] of entries) {
+      const target = isUnder(path, given) && getLinkTarget(path, version);
+      if (target && !isUnder(target, given)) folders.push(target);
+    }
     const mayHaveOne = (path: string, { entry, content }: FileVersion) =>
       (content ? content.hasSecrets === true : entry === 'file') && isUnder(path, folders);
     await this.#fetch(entries, this.#listUnsearched(entries, mayHaveOne));
@@ -129,15 +123,19 @@ const select = (entries: Entries, paths: readonly string[]) =>
     return version ? [[path, version] as const] : [];
   });
 
-function parseContent(records: Records, path: string, audience: Audience, secrets: readonly string[]): Content {
+function parseContent(records: Records, path: string, version: FileVersion, secrets: readonly string[]): Content {
   const [text, certificate, program] = ['text', 'certificate', 'program'].map((type) => records.all(type).get(path));
   const described = certificate && describeCertificate(path, certificate, 0).find(([kind]) => kind === 'file')?.[2];
-  if (described) return { kind: 'summary', text: `${described}, ${certificate.length - 1} bytes` };
-  if (program && audience === 'everyone' && mayRead(records, path)) return { kind: 'summary', text: program };
+  // The file may hold more than its first certificate. If that is a key, the host has left it out.
+  const rest = () =>
+    records.all('secret').has(path)
+      ? `modified ${instant(version.modifiedAtMs)}`
+      : `checksum ${getDigest(certificate ?? '')}`;
+  if (described) return { kind: 'summary', text: `${described}, ${version.sizeBytes} bytes, ${rest()}` };
+  if (program && getAudience(version.mode) === 'everyone' && mayRead(records, path))
+    return { kind: 'summary', text: program };
   if (text === undefined) return { kind: program || records.all('secret').has(path) ? 'secret' : 'denied' };
-  const file = { path, realPath: records.all('real').get(path) };
-  // Nobody chose this file, so a lone word in it counts as a password even if every user may read it.
-  const mayBeBare = redactFile({ ...file, text: text.slice(0, 2_000), audience: 'restricted' }, () => '') === null;
-  const lines = mayBeBare ? null : redactLines(text, secrets, { ...file, audience });
+  // Nobody chose this file, so it is masked like a private one even if every user may read it.
+  const lines = redactLines(text, secrets, { path, realPath: records.all('real').get(path), audience: 'restricted' });
   return lines ? { kind: 'text', text: joinLines(lines) } : { kind: 'secret' };
 }

@@ -29,6 +29,8 @@ export interface Scope {
   readonly closed: readonly string[];
   /** Set if the list reached its limit. */
   readonly isCut?: true;
+  /** Set if the paths outside the roots were not all listed. */
+  readonly lacksNamed?: true;
 }
 
 /** What a node's snapshot has shown to be its own. */
@@ -105,10 +107,17 @@ export const isUnder = (path: string, folders: readonly string[]): boolean =>
   folders.some((folder) => isWithin(path, folder));
 
 /** Returns a test for whether a pass would have listed a path that exists. */
-export function createCoverage({ roots, named, excluded, closed, isCut }: Scope): (path: string) => boolean {
+export function createCoverage({
+  roots,
+  named,
+  excluded,
+  closed,
+  isCut,
+  lacksNamed,
+}: Scope): (path: string) => boolean {
   const isExcluded = createExclusion(excluded);
   return (path) =>
-    (named.includes(path) || (!isCut && isUnder(path, roots))) &&
+    ((!lacksNamed && named.includes(path)) || (!isCut && isUnder(path, roots))) &&
     !isExcluded(path) &&
     !isUnder(posix.dirname(path), closed);
 }
@@ -123,11 +132,20 @@ export const getLines = (version: FileVersion | null | undefined): readonly stri
 export const getLinkTarget = (path: string, { entry }: FileVersion): string | undefined =>
   entry.startsWith('symlink to ') ? posix.resolve(posix.dirname(path), entry.slice('symlink to '.length)) : undefined;
 
-/** Returns `null` if the path did not exist then, and `undefined` if that is not known. */
-export function findVersionAt(files: HostFiles, path: string, atMs: number): FileVersion | null | undefined {
+/**
+ * Returns `null` if the path did not exist then, and `undefined` if that is not known.
+ *
+ * @param latestMs - If the index does not go back to `atMs`, its oldest version will do, unless it is newer than this.
+ */
+export function findVersionAt(
+  files: HostFiles,
+  path: string,
+  atMs: number,
+  latestMs = atMs,
+): FileVersion | null | undefined {
   const earlier = files.past[path]?.find(({ untilMs }) => untilMs > atMs);
-  if (earlier) return earlier.fromMs <= atMs ? earlier.version : undefined;
+  if (earlier) return earlier.fromMs <= latestMs ? earlier.version : undefined;
   const version = files.current[path];
-  if (version) return version.fromMs <= atMs ? version : undefined;
+  if (version) return version.fromMs <= latestMs ? version : undefined;
   return files.past[path] ? null : undefined;
 }

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
+import pTimeout from 'p-timeout';
 import { failure, type Result, success } from '../../domain/result.js';
+import { SCRIPT_SECONDS } from '../snapshot/script/build-script.js';
 import { advance, type Restrictions, restrict } from './advance.js';
 import { ContentReader } from './contents.js';
 import type { FileChange } from './differences.js';
@@ -234,3 +236,7 @@ const createEmpty = (atMs: number): HostFiles => ({
   past: {},
   claims: {},
 });
+
+/** A ticket goes on without the index if that is stuck, or still in its first pass. */
+export const waitForIndex = (read: Promise<Result<HostFiles>>): Promise<Result<HostFiles>> =>
+  pTimeout(read, { milliseconds: SCRIPT_SECONDS * 1000, fallback: () => failure('they could not be read in time') });

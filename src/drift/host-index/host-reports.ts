@@ -1,10 +1,10 @@
 import { LOOK_BACK_MS } from '../../domain/change-log/related-changes.js';
-import type { Comparison } from '../../domain/drift/comparison.js';
+import { type Comparison, INDEXED_FILES } from '../../domain/drift/comparison.js';
 import type { HostReport } from '../../domain/drift/host-changes.js';
 import { keepUpWith } from '../../util/stragglers.js';
 import type { Baseline } from '../snapshot/store.js';
 import { isUnder } from './files.js';
-import type { HostIndex } from './host-index.js';
+import { type HostIndex, waitForIndex } from './host-index.js';
 import { type ReportOptions, reportChanges } from './report.js';
 
 /** Which hosts' changes a service's tickets may see. */
@@ -13,15 +13,15 @@ export interface HostSight {
   readonly findIndex: (host: string) => HostIndex | undefined;
   /** `false` if the host also runs a service that is private, or in another environment. */
   readonly isOpen: (host: string) => boolean;
-  /** The environment's other open hosts, most closely related first. */
-  listOthers(host: string): Promise<readonly { readonly host: string; readonly index: HostIndex }[]>;
+  /** The environment's other open hosts, first those that are closely related or have changed. */
+  listOthers(host: string, sinceMs: number): Promise<readonly { readonly host: string; readonly index: HostIndex }[]>;
 }
 
 const MAX_OTHER_HOSTS = 6;
 
 /** @param afterMs - A pass that began after this is recent enough. */
 async function readHostReport(index: HostIndex, afterMs: number, options: ReportOptions): Promise<HostReport> {
-  const files = await index.read(afterMs);
+  const files = await waitForIndex(index.read(afterMs));
   return files.ok ? reportChanges(files.value, options) : { host: options.host, failure: files.why };
 }
 
@@ -30,7 +30,7 @@ interface OwnHostRequest extends Pick<ReportOptions, 'host' | 'nowMs'> {
   /** Anything but `/` gets all the changes that are remembered there, and not only the last day's. */
   readonly path?: string;
   /** The node's comparison, which has just brought the index up to date. Its differences are not repeated. */
-  readonly comparison?: Pick<Comparison, 'differences'>;
+  readonly comparison?: Pick<Comparison, 'differences' | 'notChecked'>;
 }
 
 /** On a host that is not open, only the node's own folders are covered. Returns `null` if nothing is. */
@@ -39,7 +39,7 @@ export async function readOwnHost(
   { host, nowMs, baseline, path = '/', comparison }: OwnHostRequest,
 ): Promise<HostReport | null> {
   const index = findIndex(host);
-  if (!index) return null;
+  if (!index || comparison?.notChecked.some(({ what }) => what === INDEXED_FILES)) return null;
   const allowed = isOpen(host) ? ['/'] : (baseline?.latest.configFolders ?? []);
   const under = isUnder(path, allowed) ? [path] : allowed.filter((folder) => isUnder(folder, [path]));
   if (under.length === 0) return null;
@@ -58,7 +58,7 @@ export async function readOtherHosts(
   { host: own, ...period }: ReportOptions,
   ownRead: Promise<unknown>,
 ): Promise<readonly HostReport[]> {
-  const others = (await sight.listOthers(own)).slice(0, MAX_OTHER_HOSTS);
+  const others = (await sight.listOthers(own, period.sinceMs)).slice(0, MAX_OTHER_HOSTS);
   return Promise.all(
     others.map(async ({ host, index }) => {
       const report = await keepUpWith(ownRead, readHostReport(index, period.nowMs - 1, { ...period, host }));

@@ -5,7 +5,7 @@ import { buildShellScript } from '../../util/shell-file.js';
 import { parseClock } from '../snapshot/host-facts.js';
 import { Records } from '../snapshot/records.js';
 import { asRoot } from '../snapshot/script/build-script.js';
-import { type FileVersion, LIMITS, type Scope } from './files.js';
+import { createExclusion, type FileVersion, LIMITS, type Scope } from './files.js';
 
 /** How an index reaches its host. */
 export interface Login {
@@ -69,11 +69,13 @@ export async function listFiles(login: Login, wanted: Wanted, knownDigest = ''):
   const isCut = bytes >= MAX_BYTES || records.all('entry').size > LIMITS.entries;
   if (!isCut && records.output('whole') === undefined) return failure('the list of files did not finish');
   const { offsetMs } = parseClock(records, atMs, endedAtMs);
+  // `find` does not see that a linked folder is excluded.
+  const isExcluded = createExclusion(wanted.excluded);
   const entries = new Map<string, FileVersion>();
   for (const [path, text] of [...records.all('entry')].slice(0, LIMITS.entries)) {
     const [, type = '', mode = '', size, inode = '', modified, changed, owner = '', target] = ENTRY.exec(text) ?? [];
     const changedAtMs = Number(changed) * 1000;
-    if (type && path.startsWith('/'))
+    if (type && path.startsWith('/') && !path.endsWith('/') && !isExcluded(path))
       entries.set(path, {
         entry: type === 'l' ? `symlink to ${target}` : (TYPES[type] ?? 'device'),
         owner,
@@ -85,6 +87,11 @@ export async function listFiles(login: Login, wanted: Wanted, knownDigest = ''):
         fromMs: Math.min(Math.ceil(changedAtMs - offsetMs), endedAtMs),
       });
   }
-  const scope = { ...wanted, closed: records.names('closed'), isCut: isCut || undefined };
+  const scope = {
+    ...wanted,
+    closed: records.names('closed').map((path) => path.replace(/\/$/, '')),
+    isCut: isCut || undefined,
+    lacksNamed: isCut || records.output('whole') === 'roots' || undefined,
+  };
   return success({ atMs, endedAtMs, digest, scope, entries });
 }

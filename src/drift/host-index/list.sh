@@ -32,33 +32,46 @@ exclude_replaced() {
   done
 }
 
+# Adds a program's folder, or its conf.d, if that is a link. Other links often lead to logs, data or libraries.
+add_linked_folders() {
+  local root path
+  set +f
+  for root in "${index_roots[@]}"; do
+    for path in "$root"/* "$root"/*/conf.d; do
+      if [[ -L $path && -d $path ]]; then
+        index_roots+=("$path/")
+      fi
+    done
+  done
+  set -f
+}
+
+# Runs `find` outside the roots, where a network file system may hang. It exits with 1 for a path that is missing.
+list_outside() {
+  timeout 2 find "$@"
+  (($? <= 1))
+}
+
 # list_entries OWNER prints a record for each path, with that format for its owner.
 list_entries() {
-  local pattern path closed=() pruned=(-false) print=(-printf "entry\\0%p\\0%y %m %s %i %T@ %C@ $1/%l\\0")
+  local pattern closed=() shut=() pruned=(-false) print=(-printf "entry\\0%p\\0%y %m %s %i %T@ %C@ $1/%l\\0")
   for pattern in "${excluded[@]}"; do
     pruned+=(-o -path "$pattern")
   done
   if [ "$EUID" != 0 ]; then
     closed=(-type d ! \( -readable -executable \) -printf 'closed\0%p\0\0' -prune)
-    for path in "${named[@]}" "${index_roots[@]}"; do
-      while [[ -n $path && ! -e $path ]]; do
-        path=${path%/*}
-      done
-      if [[ -d $path && ! -x $path ]]; then
-        emit closed "$path" ''
-      fi
-    done
-  fi
-  # `find` exits with 1 for a path that is missing. A higher status means that it was stopped.
-  if ((${#named[@]} > 0)); then
-    find "${named[@]}" -maxdepth 0 ! \( "${pruned[@]}" \) "${print[@]}"
-    (($? <= 1)) || return
-  fi
-  if ((${#above[@]} > 0)); then
-    find -H "${above[@]}" -maxdepth 0 -printf "entry\\0%p\\0%y %m 0 0 0 0 $1/\\0"
+    shut=(-type d ! -executable -printf 'closed\0%p\0\0')
   fi
   find -H "${index_roots[@]}" \( "${pruned[@]}" \) -prune -o "${print[@]}" "${closed[@]}"
-  (($? <= 1)) && emit out whole ''
+  (($? <= 1)) || return
+  emit out whole roots
+  if ((${#named[@]} > 0)); then
+    list_outside "${named[@]}" -maxdepth 0 ! \( "${pruned[@]}" \) "${print[@]}" "${shut[@]}" || return
+  fi
+  if ((${#above[@]} > 0)); then
+    list_outside -H "${above[@]}" -maxdepth 0 -printf "entry\\0%p\\0%y %m 0 0 0 0 $1/\\0" "${shut[@]}" || return
+  fi
+  emit out whole all
 }
 
 main() {
@@ -68,11 +81,12 @@ main() {
     # Many images have no account names.
     owner=%U:%G
   fi
+  add_linked_folders
   # Looking up each owner's name costs more than all the rest.
   digest=$(list_entries %U:%G | head -c "$max_bytes" | cksum)
   emit out digest "$digest"
   if [[ $known_digest != any && (-z $digest || $digest != "$known_digest") ]]; then
-    if lacks_tool gnu-find head cksum; then
+    if lacks_tool gnu-find head cksum timeout; then
       emit out failure "$tool_problem"
       return
     fi

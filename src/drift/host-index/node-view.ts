@@ -7,6 +7,7 @@ import type { FactVerdict } from '../compare/compare.js';
 import { getContentFact } from '../compare/contents.js';
 import { type CurrentFile, restoreFrom } from '../compare/restoration.js';
 import { type FactId, isInDataDir, type Snapshot } from '../snapshot/snapshot.js';
+import type { Baseline } from '../snapshot/store.js';
 import { type FileChange, hasSameContent, isSameVersion, toDifferences } from './differences.js';
 import {
   type Claim,
@@ -39,18 +40,34 @@ export function toClaim(service: string, snapshot: Snapshot): Claim {
 export const isNearby = ({ configFolders = [] }: Snapshot, path: string): boolean =>
   isUnder(path, configFolders) || NETWORK_DROP_IN.test(path);
 
+/** The time whose versions are wanted. See `findVersionAt`. */
+interface Reference {
+  readonly sinceMs: number;
+  readonly latestMs?: number;
+}
+
+/** The node's latest healthy run, from as near its start as the index remembers. */
+export const toReference = ({ atStart, latest }: Baseline): Reference => ({
+  sinceMs: Date.parse(atStart.at),
+  latestMs: Date.parse(latest.at),
+});
+
 /** Returns `undefined` if either version is unknown. */
-function findChangeSince(files: HostFiles, path: string, sinceMs: number): FileChange | undefined {
-  const [before, after = null] = [findVersionAt(files, path, sinceMs), files.current[path]];
+function findChangeSince(files: HostFiles, path: string, { sinceMs, latestMs }: Reference): FileChange | undefined {
+  const [before, after = null] = [findVersionAt(files, path, sinceMs, latestMs), files.current[path]];
   if (before === undefined || !createCoverage(files.scope)(path)) return undefined;
   return { path, before, after, atMs: files.past[path]?.at(-1)?.untilMs ?? sinceMs };
 }
 
 /** Lists how each wanted path now differs from what it was at a time, newest first. */
-export function listChangesSince(files: HostFiles, sinceMs: number, isWanted: (path: string) => boolean): FileChange[] {
+export function listChangesSince(
+  files: HostFiles,
+  reference: Reference,
+  isWanted: (path: string) => boolean,
+): FileChange[] {
   const changes = Object.keys(files.past)
     .filter(isWanted)
-    .flatMap((path) => findChangeSince(files, path, sinceMs) ?? [])
+    .flatMap((path) => findChangeSince(files, path, reference) ?? [])
     .filter(({ before, after }) => !isSameVersion(before, after));
   return omitFolders(changes).sort((a, b) => b.atMs - a.atMs);
 }
@@ -87,15 +104,15 @@ export function mergeDifferences(
 export function compareIndexedFact(
   files: HostFiles,
   fact: FactId,
-  healthy: Snapshot,
+  baseline: Baseline,
   now: Snapshot,
 ): FactVerdict | null {
-  const sinceMs = Date.parse(healthy.at);
-  const change = INDEXED_KINDS.includes(fact.kind) && findChangeSince(files, fact.name, sinceMs);
+  const reference = toReference(baseline);
+  const change = INDEXED_KINDS.includes(fact.kind) && findChangeSince(files, fact.name, reference);
   if (!change) return null;
   // The node's health says little about another program's file, so it is not known which of several versions was good.
   const others = [
-    ...(files.past[fact.name] ?? []).filter(({ untilMs }) => untilMs > sinceMs),
+    ...(files.past[fact.name] ?? []).filter(({ untilMs }) => untilMs > reference.sinceMs),
     { version: change.after },
   ]
     .map(({ version }) => version)
@@ -116,11 +133,12 @@ export function compareIndexedFact(
 export function planIndexedRestoration(
   files: HostFiles,
   path: string,
-  healthy: Snapshot | undefined,
+  baseline: Baseline | null,
   current: CurrentFile,
 ): Result<Restoration> {
   const [versions = [], now = null] = [files.past[path], files.current[path]];
-  const atStart = healthy && isNearby(current.snapshot, path) && findVersionAt(files, path, Date.parse(healthy.at));
+  const atStart =
+    baseline && isNearby(current.snapshot, path) && findChangeSince(files, path, toReference(baseline))?.before;
   const others = versions.filter(({ version }) => !hasSameContent(version, now));
   const chosen = others.find(({ version }) => atStart && version === atStart) ?? others.at(-1);
   if (!chosen) return failure('Medic remembers no other version of it');

@@ -39,7 +39,7 @@ export function compareReadings(
     clockOffsetMs: offsetMs,
   });
   const changes = hostFiles?.ok
-    ? listChangesSince(hostFiles.value, Date.parse(broken.at), (path) => isNearby(healthy, path))
+    ? listChangesSince(hostFiles.value, { sinceMs: Date.parse(broken.at) }, (path) => isNearby(healthy, path))
     : [];
   const indexed = changes.flatMap((one) => toDifferences({ ...one, before: one.after, after: one.before }));
   const all = mergeDifferences(own, indexed, [broken, healthy]);

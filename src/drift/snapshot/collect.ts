@@ -8,7 +8,7 @@ import { parseAddress } from '../../subject/address.js';
 import type { NodeDescription, RuntimeSettings } from '../../subject/members.js';
 import type { HttpResult, SubjectObserver } from '../../subject/observer.js';
 import type { HostFiles } from '../host-index/files.js';
-import type { HostIndex } from '../host-index/host-index.js';
+import { type HostIndex, waitForIndex } from '../host-index/host-index.js';
 import { parseDefinition } from './container-facts.js';
 import { describeClock, type Fact, parseListeners, parseLocks, parseMounts, parseSysctls } from './host-facts.js';
 import { readNodeAndHost, type SharingOptions } from './host-wide.js';
@@ -76,6 +76,8 @@ export interface CollectDeps {
   readonly onReading?: (node: NodeDescription, reading: Collection) => Promise<void>;
   /** Without it, a container's environment and Compose files are not compared. */
   readonly getHash?: () => Promise<KeyedHash>;
+  /** `false` if the host also runs a service that this one's tickets may not see. */
+  readonly isHostOpen?: (host: string) => boolean;
   readonly findIndex?: (host: string) => HostIndex | undefined;
   readonly now: () => number;
 }
@@ -107,7 +109,7 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   ]);
   const report = parseManagerReport(records);
   const atMs = deps.now();
-  const hostFiles = failure === null ? await indexing : undefined;
+  const hostFiles = failure === null && indexing ? await waitForIndex(indexing) : undefined;
   const nearby = hostFiles?.ok ? await index?.listSecrets(hostFiles.value, records.names('config-folder')) : [];
   const configured = listConfiguredSecrets(node, records, report, nearby);
   if (configured.length > 0 || (failure === null && options.part !== 'network')) deps.onSecrets?.(node, configured);
@@ -121,7 +123,10 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   const readings = { records, report, clock, secrets };
   const hash = node.runner.kind === 'container' ? await deps.getHash?.().catch(() => undefined) : undefined;
   const whole = buildSnapshot(node, { ...readings, hash }, settings ?? [], options.known?.ports ?? [], atMs);
-  const snapshot = withholdClosedFiles(whole, deps.hosts.get(node.host));
+  const snapshot = withholdClosedFiles(
+    { ...whole, ...findConfigFolders(node, records, deps) },
+    deps.hosts.get(node.host),
+  );
   const collection = { ...readings, snapshot, hostFiles, notChecked, failure, needsMoreTime };
   if (failure === null && options.part !== 'network' && !options.kind) await deps.onReading?.(node, collection);
   return collection;
@@ -136,6 +141,13 @@ export async function takeSnapshot(
   const { snapshot, failure, needsMoreTime } = await collect(node, { ...options, readsErrors: false }, deps);
   const isUnidentified = snapshot.process.state === 'unknown' && node.runner.kind !== 'unknown';
   return failure !== null || needsMoreTime || isUnidentified || snapshot.process.state === 'stopped' ? null : snapshot;
+}
+
+/** Beside a hidden service, a folder that is named after a template or a user may hold that service's files too. */
+function findConfigFolders({ host, runner }: NodeDescription, records: Records, { isHostOpen }: CollectDeps) {
+  const own = runner.kind === 'unknown' ? null : `/etc/${runner.name}`;
+  const configFolders = records.names('config-folder').filter((one) => one === own || isHostOpen?.(host) !== false);
+  return configFolders.length > 0 && { configFolders };
 }
 
 const explainResponse = (response: HttpResult | null): string =>
@@ -212,7 +224,6 @@ function buildSnapshot(
   ];
   const dataDirs = records.names('data');
   const startFiles = records.names('start');
-  const configFolders = records.names('config-folder');
   const listed = new Set([...dataDirs, ...startFiles]);
   const unread = records.names('skip');
   const hostname = records.output('hostname');
@@ -241,7 +252,6 @@ function buildSnapshot(
       addresses,
     },
     logFiles: records.names('log'),
-    ...(configFolders.length > 0 && { configFolders }),
     facts: indexFacts(facts),
     lines: { ...contents.lines, ...definition?.lines },
     ...(definition && { container: definition.container }),

@@ -19,7 +19,10 @@ function openEstate(
       { ...rest, subject: { name }, hostSettings: hosts, hosts: new Map([[hosts[0].name, {}]]), endpoints: () => ({}) },
     ]),
   );
-  const indexes = new HostIndexes({ subjects, hosts: [], ownPaths: [] }, { secrets: [], now: () => 0 });
+  const indexes = new HostIndexes(
+    { subjects, hosts: [], ownPaths: [] },
+    { changeLog: { list: async () => ({ changes: [{ kind: 'edit', host: 'edited-1' }] }) }, secrets: [], now: () => 0 },
+  );
   return (name: string) => indexes.openSight(contexts, name, contexts.get(name));
 }
 
@@ -36,19 +39,20 @@ it('gives the services of a host one index, unless their logins have different r
   expect(new Set(['shop', 'limited', 'user', 'elsewhere'].map((name) => see(name).findIndex('web-1'))).size).toBe(4);
 });
 
-it('shows no host that runs a private service, one of another environment, or only some without snapshots', async () => {
+it('lists changed hosts first, and none that is closed or has snapshots turned off', async () => {
   const on = (name: string) => ({ host: { name, address: name } });
   const see = openEstate({
     shop: {},
     cache: {},
     dns: on('core-1'),
+    other: on('edited-1'),
     db: on('db-1'),
     vault: { ...on('db-1'), isPrivate: true },
     preview: { ...on('test-1'), environment: 'staging' },
     quiet: { ...on('quiet-1'), snapshotInterval: 'off' },
   });
 
-  expect((await see('shop').listOthers('web-1')).map(({ host }) => host)).toEqual(['core-1']);
+  expect((await see('shop').listOthers('web-1')).map(({ host }) => host)).toEqual(['edited-1', 'core-1']);
   expect([see('db').isOpen('db-1'), see('vault').isOpen('db-1')]).toEqual([false, true]);
 });
 

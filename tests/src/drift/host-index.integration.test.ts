@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { buildFilesCall } from '../../../src/domain/drift/comparison.js';
@@ -137,6 +138,17 @@ describe('the changes on a host', () => {
     expect((await host.report(index)).changes).toMatchObject([
       { path: '/opt/app.yaml', lines: ['- size: 1', '+ size: 0'] },
     ]);
+  });
+
+  it('include a linked folder, unless it is excluded, and an edit beside a certificate', async () => {
+    const vpn = (port: number) => `port ${port}\n${rootCertificates[0]}\n`;
+    const host = createHost({ 'srv/conf/a': 'a = 1\n', 'etc/vpn.conf': vpn(1194) });
+    for (const name of ['app', 'hidden']) symlinkSync('../srv/conf', host.at(`etc/${name}`));
+    const index = await host.start({ excluded: [host.at('etc/hidden')] });
+    host.write('srv/conf/a', 'a = 2\n');
+    host.write('etc/vpn.conf', vpn(1195));
+
+    expect((await host.report(index)).changes.map(({ path }) => path).sort()).toEqual(['/etc/app/a', '/etc/vpn.conf']);
   });
 
   it('fold a change with its reversal, and show it first when it returns', async () => {
