@@ -13,6 +13,7 @@ import { buildScope } from '../../src/tools/kubernetes/scope.js';
 import { openTools } from '../../src/tools/open.js';
 import type { Tool } from '../../src/tools/tool.js';
 import type { Env } from '../../src/util/env.js';
+import { attachHostChanges } from '../../subjects/shared/implicit/host-changes.js';
 import { openImplicit } from '../../subjects/shared/implicit/open.js';
 import type { ImplicitLayout } from '../../subjects/shared/implicit/state.js';
 import { readAlertChanges } from '../../subjects/shared/pods/observe/alert-changes.js';
@@ -100,7 +101,12 @@ export class EstateContexts extends Map<string, SubjectContext> {
       logSeen,
       onWarnings: undefined,
     });
-    const open = deps.addSight(attachTools(compared, tools), { environment, hosts, private: isClosed });
+    const hasLogins = [...settings.hosts, ...settings.subjects.flatMap((one) => one.hosts)].some(
+      ({ transport }) => transport !== 'none',
+    );
+    const isUnplaced = !implicit.host && !implicit.hasWorkloads;
+    const seeing = isUnplaced && hasLogins ? attachHostChanges(compared, { ...deps, sight }) : compared;
+    const open = deps.addSight(attachTools(seeing, tools), { environment, hosts, private: isClosed });
     let reasoner: Promise<Reasoner> | undefined;
     return {
       ...open,

@@ -19,7 +19,7 @@ import type { Contribution } from '../subject/contribution.js';
 import type { Members, NodeDescription } from '../subject/members.js';
 import type { FactRequest } from './compare/comparer.js';
 import { describeBasis, describeGaps, renderComparison, summarizeComparison } from './compare/render.js';
-import { listHostLines, summarizeHost } from './compare/render-hosts.js';
+import { listHostLines, summarizeHosts } from './compare/render-hosts.js';
 import type { RenderLimits } from './compare/render-limits.js';
 import { parseFactKey } from './snapshot/snapshot.js';
 
@@ -116,8 +116,7 @@ export const contributeDiff = (): Contribution<unknown> => ({
   },
   ownsCall: isDiffCall,
   maskResponse: (_, body) => body,
-  describeResponse: (_, body) =>
-    render(body, summarizeComparison, (reports) => reports.slice(0, 1).map(summarizeHost).join()),
+  describeResponse: (_, body) => render(body, summarizeComparison, summarizeHosts),
   condenseResponse: (_, body) => render(body, condense, condenseHosts),
 });
 

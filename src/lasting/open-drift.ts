@@ -89,6 +89,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const shared = {
     getHash,
     findIndex,
+    isHostOpen: sight?.isOpen,
     hosts,
     http: observer.http,
     secrets,
@@ -178,7 +179,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   };
 
   const readOthers = (host: string, ownRead: Promise<unknown>) =>
-    sight ? readOtherHosts(sight, { host, sinceMs: now() - NEXT_DOOR_MS, nowMs: now() }, ownRead) : [];
+    sight ? readOtherHosts(sight, { host, nowMs: now() }, ownRead) : [];
 
   const listFiles = async (node: NodeDescription, path: string): Promise<HttpResult> => {
     const ownRead = store

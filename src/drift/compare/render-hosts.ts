@@ -1,5 +1,7 @@
 import type { HostChanges, HostReport } from '../../domain/drift/host-changes.js';
+import { msBetween } from '../../domain/ids.js';
 import { formatCountWithNoun } from '../../domain/render/format-values.js';
+import { formatAge } from '../../domain/text/age.js';
 import { fitLine, formatAgo, type RenderLimits, take } from './render-limits.js';
 
 const EVERYTHING = '/etc, crontabs and the files of units';
@@ -10,7 +12,7 @@ export function summarizeHost(report: HostReport): string {
   const { host, since, at, under, changes, omitted, shownElsewhere } = report;
   const noun = shownElsewhere > 0 ? 'other change' : 'change';
   const count = formatCountWithNoun(changes.length + omitted, noun);
-  return `${host}: ${count} to ${under?.join(', ') ?? EVERYTHING} since ${formatAgo(since, at)}`;
+  return `${host}: ${count} to ${under?.join(', ') ?? EVERYTHING} in the last ${formatAge(msBetween(since, at))}`;
 }
 
 /** The first report is of the node's own host. */
@@ -24,7 +26,7 @@ export const listHostLines = (reports: readonly HostReport[], limits: RenderLimi
 
 function listDetails({ changes, omitted, written, gaps, at: now }: HostChanges, limit: number, limits: RenderLimits) {
   const more = Math.max(0, changes.length - limit) + omitted;
-  const earlier = written.slice(0, limit).map(({ path, at }) => `${path} (${formatAgo(at, now)})`);
+  const earlier = written.slice(0, limits.errors).map(({ path, at }) => `${path} (${formatAgo(at, now)})`);
   return [
     ...changes
       .slice(0, limit)
@@ -36,4 +38,11 @@ function listDetails({ changes, omitted, written, gaps, at: now }: HostChanges, 
     ...(earlier.length > 0 ? [`  last written before that, with no earlier copy: ${earlier.join(', ')}`] : []),
     ...(gaps.length > 0 ? [`  not checked: ${gaps.join('; ')}`] : []),
   ];
+}
+
+export function summarizeHosts(reports: readonly HostReport[]): string {
+  const counts = reports.map(
+    (one) => `${'failure' in one ? 'not checked' : one.changes.length + one.omitted} on ${one.host}`,
+  );
+  return `changes to watched files: ${counts.join(', ')}`;
 }

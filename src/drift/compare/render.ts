@@ -160,7 +160,7 @@ function listRelatedLines(comparison: Comparison): readonly string[] {
 
 const listOwnerLines = ({ name, managedBy }: Difference): readonly string[] => [
   ...(managedBy ? [describeOwner(name, managedBy)] : []),
-  ...(managedBy?.stop ? [`a repair lasts only if it begins with: ${JSON.stringify(managedBy.stop)}`] : []),
+  ...(managedBy?.stop ? [`it writes the file again at its next run; the change that stops it is: ${JSON.stringify(managedBy.stop)}`] : []),
 ];
 
 export const listChangedLines = ({ hunks = [] }: Difference): readonly string[] =>

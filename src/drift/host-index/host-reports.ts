@@ -18,6 +18,7 @@ export interface HostSight {
 }
 
 const MAX_OTHER_HOSTS = 6;
+const OTHER_HOSTS_MS = 3_600_000;
 
 /** @param afterMs - A pass that began after this is recent enough. */
 async function readHostReport(index: HostIndex, afterMs: number, options: ReportOptions): Promise<HostReport> {
@@ -52,16 +53,20 @@ export async function readOwnHost(
   });
 }
 
-/** A host that takes much longer than `ownRead` is reported as not checked. */
+/** A host that takes much longer than `ownRead`, or else than the quickest host, is reported as not checked. */
 export async function readOtherHosts(
   sight: HostSight,
-  { host: own, ...period }: ReportOptions,
-  ownRead: Promise<unknown>,
+  { host: own = '', nowMs }: { readonly host?: string; readonly nowMs: number },
+  ownRead?: Promise<unknown>,
 ): Promise<readonly HostReport[]> {
-  const others = (await sight.listOthers(own, period.sinceMs)).slice(0, MAX_OTHER_HOSTS);
+  const sinceMs = nowMs - OTHER_HOSTS_MS;
+  const reads = (await sight.listOthers(own, sinceMs))
+    .slice(0, MAX_OTHER_HOSTS)
+    .map(({ host, index }) => ({ host, read: readHostReport(index, nowMs - 1, { host, sinceMs, nowMs }) }));
+  const pace = ownRead ?? Promise.race(reads.map(({ read }) => read));
   return Promise.all(
-    others.map(async ({ host, index }) => {
-      const report = await keepUpWith(ownRead, readHostReport(index, period.nowMs - 1, { ...period, host }));
+    reads.map(async ({ host, read }) => {
+      const report = await keepUpWith(pace, read);
       if (!report) return { host, failure: 'it could not be read in time' };
       return 'failure' in report ? report : { ...report, written: [] };
     }),

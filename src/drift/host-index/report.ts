@@ -36,7 +36,7 @@ export function reportChanges(
     .sort((a, b) => b.atMs - a.atMs);
   return {
     host,
-    since: instant(Math.max(sinceMs, files.sinceMs, nowMs - LIMITS.pastMs)),
+    since: instant(Math.min(nowMs, Math.max(sinceMs, files.sinceMs, nowMs - LIMITS.pastMs))),
     at: instant(nowMs),
     ...(under && { under }),
     changes: changes.slice(0, MAX.changes).map(describe),

@@ -1,11 +1,12 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { pickQuote } from '../../../src/domain/diagnosis/quote.js';
 import { getTargetScope } from '../../../src/domain/dispatch/alert-scope.js';
-import { buildDiffCall, buildFilesCall, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
+import { buildDiffCall, parseComparisonBody } from '../../../src/domain/drift/comparison.js';
 import { parseHostReports } from '../../../src/domain/drift/host-changes.js';
 import { msBetween } from '../../../src/domain/ids.js';
 import { findNamedWorkload, sortBySeverity, type Violation } from '../../../src/domain/monitor/violation.js';
 import { formatFirst } from '../../../src/domain/render/format-values.js';
+import type { WithDiffApi } from '../../../src/drift/diff-api.js';
 import type { CandidateCause, QueryResponse } from '../../../src/subject/candidate.js';
 import type { Inquiry } from '../../../src/subject/failure-mode.js';
 import { NO_MATCH } from '../../../src/tools/kubernetes/command.js';
@@ -15,6 +16,7 @@ import { describeProcessStatus } from '../processes/status.js';
 import { getUserFlag } from '../processes/systemd.js';
 import { type Clue, supported, withFacts } from '../verdicts/assessment.js';
 import { describeDisk, getFill, HIGH_PERCENT } from './disk-full.js';
+import { ALL_HOSTS_CALL } from './host-changes.js';
 import { getSurvey, type ImplicitState, isDown, listMissingSources, listNodeUnits, listUnits } from './state.js';
 import { listLabelledUnits, listNamedUnits } from './units.js';
 
@@ -36,9 +38,10 @@ function quoteLog(text: string, lines: readonly string[]): ReturnType<Lead['read
   return line ? { text, quote: pickQuote(line) } : null;
 }
 
-function listHostLeads(state: ImplicitState, violations: readonly Violation[]): Lead[] {
+function listHostLeads(state: ImplicitState & WithDiffApi, violations: readonly Violation[]): Lead[] {
   const { host } = state;
-  if (!host || !getSurvey(state)) return [];
+  if (!host) return state.hasDiffApi ? [readChanges(ALL_HOSTS_CALL)] : [];
+  if (!getSurvey(state)) return [];
   const on = (command: string): Call => ({ kind: 'shell', host: host.name, command });
   // With `--since`, systemd 252 counts `-n` from the oldest line, unless it reads backwards.
   const readJournal = (source: string, options: string, filters = ''): Lead => ({
@@ -49,21 +52,28 @@ function listHostLeads(state: ImplicitState, violations: readonly Violation[]): 
   return [
     ...(unit ? [readJournal(unit, `--since=-1d -n 30${getUserFlag(host)} -u ${unit}`)] : []),
     readJournal(host.name, '--since=-1h -n 2000', ` | grep -aiE '${TROUBLE}' | grep -avE '${LOGINS}' | tail -n 30`),
-    {
-      call:
-        unit && listNodeUnits(state).some(({ name }) => name === unit)
-          ? buildDiffCall(unit)
-          : buildFilesCall(host.name, '/'),
-      read({ body, evidence }) {
-        if (parseComparisonBody(body)?.differences.length) return { text: evidence.line };
-        const [own] = parseHostReports(body) ?? [];
-        const found = own && 'changes' in own ? [...own.changes, ...own.written] : [];
-        const files = found.map(({ path, at }) => `${path} at ${at.slice(11, 16)} UTC`);
-        return files.length > 0 ? { text: `changed in the last day: ${formatFirst(files)}` } : null;
-      },
-    },
+    readChanges(buildDiffCall(listNodeUnits(state).find(({ name }) => name === unit)?.name ?? host.name), host.name),
   ];
 }
+
+/** @param only - The host whose files are named. By default, it is each. */
+const readChanges = (call: Call, only?: string): Lead => ({
+  call,
+  read({ body, evidence }) {
+    const files = (parseHostReports(body) ?? []).flatMap((report) =>
+      'changes' in report && (only ?? report.host) === report.host
+        ? [...report.changes, ...report.written].map(
+            ({ path, at }) => `${path}${only ? '' : ` on ${report.host}`} at ${at.slice(11, 16)} UTC`,
+          )
+        : [],
+    );
+    const parts = [
+      parseComparisonBody(body)?.differences.length && evidence.line,
+      files.length > 0 && `changed in the last ${only ? 'day' : 'hour'}: ${formatFirst(files)}`,
+    ].filter(Boolean);
+    return parts.length > 0 ? { text: parts.join('; ') } : null;
+  },
+});
 
 const NAME = '[a-z0-9][a-z0-9.-]{0,252}';
 const API_ROOTS = new Map<string, string>([

@@ -59,6 +59,7 @@ describe('the rule for secret files', () => {
     `register => office:${WORD}@sip.example.test/100`,
     `MONITOR ups@localhost 1 watcher ${WORD} primary`,
     `  incominguser ana ${WORD}`,
+    `$config['des_key'] = '${WORD}';`,
     `BasicAuth ana ${WORD}`,
     `$USER3$=${WORD}`,
     `  login = cleartext "${WORD}"`,

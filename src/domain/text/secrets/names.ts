@@ -39,7 +39,7 @@ const PASSWORD = new RegExp(
 );
 
 const SECRET = new RegExp(
-  `(?:secret|.token|credentials?|psk|dockerconfigjson|(?:erlang_|^set)cookie|oauth2_bearer|api_?keys|${anyOf(`secret api access private priv encryption encrypt master signing
+  `(?:secret|.token|credentials?|psk|dockerconfigjson|(?:erlang_|^set)cookie|oauth2_bearer|(?:^|_)des_key|api_?keys|${anyOf(`secret api access private priv encryption encrypt master signing
     license licence auth account app application client shared preshared hmac jwt session service storage integration unseal`)}_?key)$`,
 );
 
