@@ -135,7 +135,7 @@ function getParameters(state: ImplicitState, target: Target): Record<string, str
 function summarize(state: ImplicitState): string[] {
   const survey = getSurvey(state);
   const missing = listMissingSources(state).map(({ name, reason }) => `not checked: ${name} (${reason})`);
-  if (!survey) return ['the alert belongs to no declared service', ...missing];
+  if (!survey) return ["the alert's labels name no declared service", ...missing];
   const down = listUnits(state).filter(isDown).length;
   return [
     `${state.host?.name} (${state.host?.address}) answers${survey.units ? `; ${down} of its ${survey.units.length} units are down` : ''}`,
