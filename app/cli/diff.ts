@@ -9,6 +9,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Section } from '../../src/domain/render/card.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { describeBasis, describeGaps, renderComparison } from '../../src/drift/compare/render.js';
+import { listHostLines } from '../../src/drift/compare/render-hosts.js';
 import type { RenderLimits } from '../../src/drift/compare/render-limits.js';
 import { type Inquiry, withInquiry } from '../ask/inquiry.js';
 import type { CliOptions } from './cli-options.js';
@@ -51,11 +52,8 @@ async function compareNode(inquiry: Inquiry, subject: string, node: string): Pro
 }
 
 function buildSections(comparison: Comparison): readonly Section[] {
-  const { node, host, process } = comparison;
-  const { errors, paths, differences, related, hosts, nextDoor, processes, notChecked } = renderComparison(
-    comparison,
-    LIMITS,
-  );
+  const { node, host, process, label = `${node} on ${host}` } = comparison;
+  const { errors, paths, differences, related, nextDoor, processes, notChecked } = renderComparison(comparison, LIMITS);
   const gaps = describeGaps(comparison);
   const hasBasis = comparison.snapshotAt !== null || comparison.peers.length > 0;
   const isCutShort = getInterruption(comparison) !== null;
@@ -63,11 +61,11 @@ function buildSections(comparison: Comparison): readonly Section[] {
     gaps !== null && hasBasis && (isCutShort || differences.length === 0) ? [toOneLine(gaps, LIMITS.lineLength)] : [];
   const none = hasBasis && !isCutShort ? ['no differences in the items checked'] : [];
   return [
-    ['node', [host === null ? node : `${node} on ${host}, process ${process}`, describeBasis(comparison)]],
+    ['node', [host === null ? node : `${label}, process ${process}`, describeBasis(comparison)]],
     ['errors', [...errors, ...paths]],
     ['differs', [...caveat, ...(differences.length === 0 ? none : differences)]],
     ['elsewhere', related],
-    ['hosts', hosts],
+    ['hosts', listHostLines(comparison.hostChanges ?? [], LIMITS)],
     ['next door', nextDoor],
     ['processes', processes],
     ['unchecked', notChecked],

@@ -66,7 +66,7 @@ export async function reportReturnedChanges(
         invariant,
         severity: 'high',
         since: at,
-        message: `${warning.node} would not survive a restart: ${warning.line}`,
+        message: `${warning.label ?? warning.node} would not survive a restart: ${warning.line}`,
       });
   const cleared = listOthers(before, warnings).map((warning) => identify(warning).fingerprint);
   if (active.length + cleared.length > 0)

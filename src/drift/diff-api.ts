@@ -117,7 +117,8 @@ export const contributeDiff = (): Contribution<unknown> => ({
   ownsCall: isDiffCall,
   maskResponse: (_, body) => body,
   describeResponse: (_, body) => render(body, summarizeComparison, summarizeHosts),
-  condenseResponse: (_, body) => render(body, condense, condenseHosts),
+  condenseResponse: (_, body) =>
+    render(body, condense, (reports) => fitHostLines(reports, MAX_COMPARISON_EXCERPT_BYTES).join('\n')),
 });
 
 const CLASSIFIERS: readonly HttpClassifier[] = [
@@ -150,10 +151,14 @@ function condense(comparison: Comparison): string {
   const gaps = describeGaps(comparison);
   const warning =
     gaps === null ? [] : [`${toOneLine(gaps, MAX_GAPS_CHARS)}; a change that is not listed is not ruled out`];
+  // What has changed elsewhere must not crowd out the node's own errors and differences.
+  const hosts = fitHostLines(comparison.hostChanges ?? [], MAX_COMPARISON_EXCERPT_BYTES / 3);
   let text = '';
   for (const limits of EXCERPT_LIMITS) {
-    const { errors, paths, differences, configuration, related, hosts, nextDoor, processes, notChecked } =
-      renderComparison(comparison, limits);
+    const { errors, paths, differences, configuration, related, nextDoor, processes, notChecked } = renderComparison(
+      comparison,
+      limits,
+    );
     const heading = `process ${comparison.process}; ${describeBasis(comparison)}${account}`;
     text = [
       ...warning,
@@ -175,9 +180,9 @@ function condense(comparison: Comparison): string {
   return text;
 }
 
-function condenseHosts(reports: readonly HostReport[]): string {
-  const texts = [FULL_LIMITS, ...EXCERPT_LIMITS].map((limits) => listHostLines(reports, limits).join('\n'));
-  return texts.find((text) => Buffer.byteLength(text) <= MAX_COMPARISON_EXCERPT_BYTES) ?? texts.at(-1) ?? '';
+function fitHostLines(reports: readonly HostReport[], maxBytes: number): readonly string[] {
+  const choices = [FULL_LIMITS, ...EXCERPT_LIMITS].map((limits) => listHostLines(reports, limits));
+  return choices.find((lines) => Buffer.byteLength(lines.join('\n')) <= maxBytes) ?? choices.at(-1) ?? [];
 }
 
 const listContainerLines = (

@@ -97,7 +97,7 @@ export function selectHealthyPart({ snapshot, healthy, changed, validation }: In
   return { ...snapshot, facts: omit(snapshot.facts), lines: omit(snapshot.lines) };
 }
 
-export function buildWarning(node: string, inspection: Inspection): RestartWarning | null {
+export function buildWarning({ name: node, label }: NodeDescription, inspection: Inspection): RestartWarning | null {
   const { snapshot, healthy, changed, others, validation } = inspection;
   if (validation.verdict !== 'invalid') return null;
   const edited = changed.filter((path) => hasOtherContent(path, snapshot, healthy));
@@ -121,7 +121,7 @@ export function buildWarning(node: string, inspection: Inspection): RestartWarni
     const more = lines.length > MAX_LINES ? [`and ${lines.length - MAX_LINES} more lines`] : [];
     return { path, lines: [...lines.slice(0, MAX_LINES).map((line) => shortenLine(line, MAX_LINE_CHARS)), ...more] };
   });
-  return { node, line: validation.line, files };
+  return { node, ...(label && { label }), line: validation.line, files };
 }
 
 /** Says what Medic cannot tell about a node's next restart. */

@@ -88,7 +88,7 @@ export class RestartWatch {
       const options = { validator, signal: this.#deps.signal, patience: 'full' } as const;
       const inspection = await inspectStartFiles(node, options, this.#deps);
       return {
-        warning: inspection && buildWarning(node.name, inspection),
+        warning: inspection && buildWarning(node, inspection),
         gaps: listGaps(node.name, inspection, validator),
       };
     });
@@ -155,7 +155,7 @@ export class RestartWatch {
     const { snapshot, validation, hasRun, hostChangedAtMs } = inspection;
     // The validator has seen other files than the snapshot if they changed in between.
     if (hasRun && inspection.changed.length > 0 && !(await this.#hasSameFiles(node, snapshot))) return null;
-    const warning = buildWarning(node.name, inspection);
+    const warning = buildWarning(node, inspection);
     if (warning) this.#warnings.set(node.name, warning);
     if (validation.verdict === 'valid') {
       this.#warnings.delete(node.name);

@@ -51,7 +51,7 @@ export function renderEvidencePage(detail: TicketDetail, evidence: FullEvidence,
   return renderPage(
     { title: `${ticket} ${id}`, viewer, section: 'Tickets' },
     html`${renderBackLink(ticket)}
-<h1>${comparison ? `How ${comparison.node}${evidence.service ? ` of ${evidence.service}` : ''} differs from its healthy state` : `${capitalise(kind)} ${id}`}</h1>
+<h1>${comparison ? `How ${comparison.label ?? comparison.node}${evidence.service && !comparison.label ? ` of ${evidence.service}` : ''} differs from its healthy state` : `${capitalise(kind)} ${id}`}</h1>
 ${!comparison && !state && html`<p class="line mb-1">${line}</p>`}
 <p class="dim">${id} · ${formatUtcTime(at)} · ${formatCountWithNoun(bytes, 'byte')} · SHA-256 ${sha256.slice(0, 12)} · <a href="${API_PREFIX}${getTicketPath(ticket)}/evidence/${id}">Raw</a></p>
 ${body}`,

@@ -3,6 +3,8 @@ import type { Target } from '../ids.js';
 /** A running node whose own validator rejects the files that it would start with. All text is redacted. */
 export interface RestartWarning {
   readonly node: Target;
+  /** Such as `apache2 on app-1`, if the node has its host's name. */
+  readonly label?: string;
   /** What the validator printed. */
   readonly line: string;
   /** The changed files. `lines` start with `-` or `+`, and are missing if Medic never saw the earlier version. */
@@ -27,7 +29,7 @@ export function describeRestartWarnings(warnings: readonly RestartWarning[]): re
   const keys = warnings.map(getChangeKey);
   return warnings.flatMap(({ line, files }, at) => {
     if (keys.indexOf(keys[at] ?? '') !== at) return [];
-    const nodes = warnings.filter((_, other) => keys[other] === keys[at]).map(({ node }) => node);
+    const nodes = warnings.filter((_, other) => keys[other] === keys[at]).map(({ node, label }) => label ?? node);
     const more = nodes.length > MAX_NAMED_NODES ? ` and ${nodes.length - MAX_NAMED_NODES} more` : '';
     const changes = files.map(({ path, lines }) => [path, ...lines.map((one) => `\`${one}\``)].join(' '));
     return `${nodes.slice(0, MAX_NAMED_NODES).join(', ')}${more} would not survive a restart: \`${line}\`. Changed: ${changes.join('; ') || 'other files on its host'}`;

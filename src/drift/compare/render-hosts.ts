@@ -25,7 +25,8 @@ export const listHostLines = (reports: readonly HostReport[], limits: RenderLimi
     .map((line) => fitLine(line, limits));
 
 function listDetails({ changes, omitted, written, gaps, at: now }: HostChanges, limit: number, limits: RenderLimits) {
-  const more = Math.max(0, changes.length - limit) + omitted;
+  const left = changes.slice(limit).map(({ path }) => path);
+  const more = left.length + omitted;
   const earlier = written.slice(0, limits.errors).map(({ path, at }) => `${path} (${formatAgo(at, now)})`);
   return [
     ...changes
@@ -34,7 +35,7 @@ function listDetails({ changes, omitted, written, gaps, at: now }: HostChanges, 
         `  ${formatAgo(at, now)}, ${text}`,
         ...take(lines, limits.linesPerFile).map((line) => `    ${line}`),
       ]),
-    ...(more > 0 ? [`  and ${more} more`] : []),
+    ...(more > 0 ? [`  and ${more} more${left.length > 0 ? `: ${[...new Set(left)].join(', ')}` : ''}`] : []),
     ...(earlier.length > 0 ? [`  last written before that, with no earlier copy: ${earlier.join(', ')}`] : []),
     ...(gaps.length > 0 ? [`  not checked: ${gaps.join('; ')}`] : []),
   ];

@@ -8,7 +8,6 @@ import { describeSpaceUser, describeSyntaxError, hasRedactedChange, listOrigin }
 import { getExposure, isSameChange } from '../rules/same-change.js';
 import { countSharedEnds } from './hunks.js';
 import { countErrors, describeLogs, renderErrors } from './render-errors.js';
-import { listHostLines } from './render-hosts.js';
 import { fitLine, formatAgo, type RenderLimits, take } from './render-limits.js';
 
 export function describeBasis({ snapshotAt, filesAt, peers }: Comparison): string {
@@ -48,7 +47,7 @@ export function summarizeComparison(comparison: Comparison): string {
       : []),
     ...(hosts.length > 0 ? [`other files changed on ${take(hosts, MAX_NAMED_GAPS).join(', ')}`] : []),
   ];
-  return `${node}: ${parts.join(', ')}${first ? `; first: ${describeDifference(first.difference)}` : ''}`;
+  return `${comparison.label ?? node}: ${parts.join(', ')}${first ? `; first: ${describeDifference(first.difference)}` : ''}`;
 }
 
 /** Returns a comparison's sections as lines. Untrusted text from the host never appears at the start of a line. */
@@ -79,7 +78,6 @@ export function renderComparison(comparison: Comparison, limits: RenderLimits) {
     differences: take(differences, limits.differences).flat(),
     related: take(listRelatedLines(comparison), limits.differences).map(shorten),
     nextDoor: listNextDoorLines(comparison, limits).map(keepSpacing),
-    hosts: listHostLines(comparison.hostChanges ?? [], limits),
     processes: take(comparison.processes ? listProcessLines(comparison.processes) : [], limits.processes).map(shorten),
     notChecked: reasons.map((reason) => shorten(`- ${take(listUnchecked(reason), 6).join(', ')}: ${reason}`)),
   };
@@ -160,7 +158,9 @@ function listRelatedLines(comparison: Comparison): readonly string[] {
 
 const listOwnerLines = ({ name, managedBy }: Difference): readonly string[] => [
   ...(managedBy ? [describeOwner(name, managedBy)] : []),
-  ...(managedBy?.stop ? [`it writes the file again at its next run; the change that stops it is: ${JSON.stringify(managedBy.stop)}`] : []),
+  ...(managedBy?.stop
+    ? [`it writes the file again at its next run; the change that stops it is: ${JSON.stringify(managedBy.stop)}`]
+    : []),
 ];
 
 export const listChangedLines = ({ hunks = [] }: Difference): readonly string[] =>
