@@ -13,7 +13,6 @@ time_factor=1
 is_routine=1
 is_listed=1
 reads_errors=''
-# shellcheck disable=SC2034 # Only a node's snapshot asks for the roles.
 declare -A has_role
 
 source ../snapshot/script/output.sh

@@ -8,7 +8,7 @@ const ZONE = String.raw` ?(?<zone>Z|UTC|GMT|[+-]\d\d:?\d\d|[A-Z]\w+/[\w/]+(?=\])
 const FORMATS = [
   // 2026-01-02T03:04:05Z
   String.raw`${YEAR}[-/](?<month>\d\d)[-/](?<day>\d\d)[T ]${TIME}${ZONE}`,
-  // 02 Jan 2026 03:04:05 (Redis), 02-Jan-2026 03:04:05 (PHP, BIND, Tomcat), 02/Jan/2026:03:04:05 +0000 (CUPS)
+  // 02 Jan 2026 03:04:05, 02-Jan-2026 03:04:05 (PHP, BIND, Tomcat), 02/Jan/2026:03:04:05 +0000 (CUPS)
   String.raw`(?<day>\d\d?)[ /-]${MONTH}[ /-]${YEAR}[ :]${TIME}${ZONE}`,
   // [Fri Jan 02 03:04:05.678 2026] (Apache), Jan  2 03:04:05 (syslog)
   String.raw`^\[?(?:[A-Z][a-z]{2} )?${MONTH} +(?<day>\d\d?) ${TIME}(?: ${YEAR}(?![\w.-]))?`,

@@ -89,6 +89,7 @@ read_file() {
   local size text
   may_read "$1" || return
   if [ -x "$1" ]; then
+    # shellcheck disable=SC2034 # Only a snapshot asks for the roles.
     has_role["program$1"]=1
   fi
   if [ -n "${program_of[$real]}" ]; then

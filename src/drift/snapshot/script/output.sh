@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Functions that run a command, and report it if the command gives no whole answer.
 
+# shellcheck source=src/host/scripts/records.sh
 source ../../../host/scripts/records.sh
 
 # Gives a slow host more time. It is defined only there, because the function costs a process for each command.
