@@ -67,6 +67,7 @@ function renderComparison(comparison: Comparison, isCited: (line: string) => boo
     ({ difference }) =>
       html`<li>${capitalise(describeDifference(difference))}${renderDiff(listChangedLines(difference))}</li>`,
   );
+  const processes = comparison.processes ? listProcessLines(comparison.processes) : [];
   const none = describeGaps(comparison) ?? 'no differences in the items checked';
   const logged = sortErrors(errors.filter((one) => !one.isBeforeRecovery)).map(({ source, text, isEarlier }) => ({
     source: isEarlier ? `${source}, before this failure` : source,
@@ -81,7 +82,7 @@ function renderComparison(comparison: Comparison, isCited: (line: string) => boo
 ${renderCard('Differences', html`${differences.length > 0 ? html`<ul class="plain">${differences}</ul>` : renderList([none])}<p class="dim mb-0">${capitalise(describeBasis(comparison))}.</p>`)}
 ${messages.length + scope.length > 0 && renderCard('Errors since it was last healthy', html`<ul class="plain">${messages}</ul>${scope}`)}
 ${comparison.hostChanges?.map(renderHost)}
-${comparison.processes && renderCard('Processes', renderList(listProcessLines(comparison.processes)))}
+${processes.length > 0 && renderCard('Processes', renderList(processes))}
 ${notChecked.length > 0 && renderCard('Not checked', renderList(notChecked.map(({ what, why }) => `${what}: ${why}`)))}
 </div>`;
 }

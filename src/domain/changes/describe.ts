@@ -41,7 +41,7 @@ export function describeChange(change: Change, target = 'the node', unit?: Chang
     case 'edit-file':
       return `edit ${change.path}`;
     case 'restore-file':
-      return `restore ${change.path} to its healthy version`;
+      return `restore ${change.path} to its earlier version`;
     case 'create-file':
       return `create the file ${change.path} (${change.owner}, ${change.mode})`;
     case 'create-directory':

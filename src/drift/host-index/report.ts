@@ -101,7 +101,7 @@ export function listGaps(files: HostFiles): readonly string[] {
   return [
     scope.isCut === true &&
       `the paths beyond the limit of ${LIMITS.entries.toLocaleString('en')}, and new or deleted ones`,
-    scope.lacksNamed === true && 'the files outside /etc (they could not all be listed)',
+    scope.lacksNamed === true && !scope.isCut && 'the files outside /etc (they could not all be listed)',
     omitted > 0 && `${formatCountWithNoun(omitted, 'path')} outside /etc (the limit is ${LIMITS.named})`,
     overLimit > 0 &&
       `the text of ${formatCountWithNoun(overLimit, 'file')} (the limit is ${LIMITS.textBytes / 1024 ** 2} MiB in all)`,

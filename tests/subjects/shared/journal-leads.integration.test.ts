@@ -23,7 +23,7 @@ it("quotes the latest error of a long journal, for an alert's unit and for its h
   const state = { host: { name: 'db-1' }, survey: { known: true, value: { units: [] } } };
   const alert = { ...violation('alert:UnitFailed'), alert: { labels: { name: 'app.service' } } };
   const quotes = [];
-  for (const { call, read } of listLeads(state, [alert]).filter(({ call }) => call.command.includes('journalctl'))) {
+  for (const { call, read } of listLeads(state, [alert]).filter(({ call }) => call.command?.includes('journalctl'))) {
     const request = { command: call.command, timeoutMs: 60_000, maxBytes: 64_000, redact: (text) => text };
     quotes.push(read({ body: (await runFilteredRead(host, request)).output })?.quote);
   }

@@ -26,6 +26,7 @@ for unit in "${units[@]}"; do
   # systemd versions before 230 do not support `--value`.
   echo "unit $unit $(systemctl ${is_user_unit:+--user} show -p ActiveState -- "$unit" 2> /dev/null)"
   triggers=$(systemctl ${is_user_unit:+--user} show -p TriggeredBy -- "$unit" 2> /dev/null)
+  [[ $triggers == TriggeredBy=* ]] || continue
   for trigger in ${triggers#*=}; do
     if systemctl ${is_user_unit:+--user} -q is-active -- "$trigger" 2> /dev/null; then
       echo "trigger $unit $trigger"
