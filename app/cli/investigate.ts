@@ -13,6 +13,7 @@ import type { Incident } from '../investigate/incidents.js';
 import { awaitFindings, markOpenTickets } from '../investigate/open-tickets.js';
 import { parseSelector, type Selector } from '../investigate/selector.js';
 import { type Survey, survey } from '../investigate/survey.js';
+import { type StartServer, withTemporaryServer } from '../investigate/temporary-server.js';
 import type { RunnerOptions, RunTicket } from '../investigate/ticket-runner.js';
 import { getAuthorName } from './author.js';
 import type { CliOptions } from './cli-options.js';
@@ -45,7 +46,9 @@ export async function investigate(
   screen: Screen,
 ): Promise<number> {
   const stop = new AbortController();
-  const work = explain(args, options, screen, stop.signal);
+  const work = withTemporaryServer({ home: options.home, onProgress: screen.err }, (startServer) =>
+    explain(args, options, { screen, signal: stop.signal, startServer }),
+  );
   const ignoreSignals = installSignalHandlers({
     async onSignal() {
       screen.err('stopping, and keeping what was found (press Ctrl-C again to force)');
@@ -57,9 +60,19 @@ export async function investigate(
   return work.finally(() => (stop.signal.aborted ? new Promise(() => {}) : ignoreSignals()));
 }
 
-async function explain(args: readonly string[], options: InvestigateOptions, screen: Screen, signal: AbortSignal) {
+interface Command {
+  readonly screen: Screen;
+  readonly signal: AbortSignal;
+  readonly startServer: StartServer;
+}
+
+async function explain(args: readonly string[], options: InvestigateOptions, command: Command) {
+  const { screen, startServer } = command;
   const { home } = options;
   const selector = parseSelector(args);
+  // A question always gets a ticket, so Temporal starts while the services are read. `findCauses` reports a failure.
+  const mayBeQuestion = selector.words.length > 1;
+  if (mayBeQuestion) startServer().catch(() => {});
   const configFile = resolveConfigFile(options.config);
   const config = await applyEstateFlags(options, configFile, screen.err);
   const running = await readRunningSettings(home);
@@ -74,12 +87,16 @@ async function explain(args: readonly string[], options: InvestigateOptions, scr
     return withInquiry(
       { home, configFile, config, thinking, keepsEvidence: true, warn: screen.err },
       async (inquiry) => {
-        const search = { inquiry, session, limit: options.limit, screen, signal };
-        const found = await findIncidents(selector, isWatched, search);
+        const search = { inquiry, session, limit: options.limit, ...command };
         const print = options.json ? screen.err : screen.out;
-        if (!found.question) print(describeSurvey(found, args));
-        if (found.incidents.length > 0) screen.err(`reasoner: ${describeReasoner(choice, process.env)}`);
-        const report = buildReport(found, await findCauses(found, search));
+        const surveying = findIncidents(selector, isWatched, search).then((found) => {
+          if (!found.question) print(describeSurvey(found, args));
+          if (found.incidents.length > 0) screen.err(`reasoner: ${describeReasoner(choice, process.env)}`);
+          return found;
+        });
+        const findings = await findCauses(surveying, mayBeQuestion, search);
+        const found = await surveying;
+        const report = buildReport(found, findings);
         if (options.json) printJson(screen, 'investigation', report);
         else printReport(report, { home, isQuestion: Boolean(found.question) }, screen);
         // A matching alert that is not part of the answer may still be what the person is asking about.
@@ -119,34 +136,53 @@ async function findIncidents(selector: Selector, isWatched: boolean, { inquiry, 
   return { ...found, incidents: await markOpenTickets(found.incidents, session.repository) };
 }
 
-interface Search extends Pick<InvestigateOptions, 'limit'> {
+interface Search extends Command, Pick<InvestigateOptions, 'limit'> {
   readonly inquiry: Inquiry;
   readonly session: Session;
-  readonly screen: Screen;
-  readonly signal: AbortSignal;
 }
 
-/** Starts Temporal only if some incident has no open ticket. */
-async function findCauses({ incidents, question }: Survey, search: Search): Promise<readonly Finding[]> {
-  const { inquiry, session, limit, screen, signal } = search;
-  const fresh = incidents.filter((one) => !one.openTicket).slice(0, limit);
+const listFresh = ({ incidents }: Survey, { limit }: Search) =>
+  incidents.filter((one) => !one.openTicket).slice(0, limit);
+
+/** Needs Temporal only if some incident has no open ticket. With `startsEarly`, it does not wait to find that out. */
+async function findCauses(
+  surveying: Promise<Survey>,
+  startsEarly: boolean,
+  search: Search,
+): Promise<readonly Finding[]> {
+  const { inquiry, screen, signal, startServer } = search;
+  const onEvent: RunnerOptions['onEvent'] = (id, event) => {
+    const text = event.type === 'filed' ? event.violations[0]?.message : event.type === 'thought' && event.next;
+    if (text) screen.err(toOneLine(`${id}: ${text.replace(/^hand off to a person.*/s, 'done')}`, 120));
+  };
+  const collect = async (run?: RunTicket) => collectFindings(await surveying, search, run);
+  async function runTickets() {
+    const { withTicketRunner } = await import('../investigate/ticket-runner.js');
+    return withTicketRunner(inquiry, { startServer, onEvent, onProgress: screen.err, signal }, collect);
+  }
+  const early = startsEarly ? runTickets() : undefined;
+  await Promise.allSettled([surveying, early]);
+  const needsTemporal = listFresh(await surveying, search).length > 0 && !signal.aborted;
+  return needsTemporal ? (early ?? runTickets()) : (early?.catch(() => collect()) ?? collect());
+}
+
+function collectFindings(found: Survey, search: Search, run?: RunTicket): Promise<readonly Finding[]> {
+  const { session, screen, signal } = search;
+  const fresh = listFresh(found, search);
   const turns = pLimit(MAX_CONCURRENT);
-  async function find(incident: Incident, run?: RunTicket): Promise<Finding> {
+  async function find(incident: Incident): Promise<Finding> {
     const id = incident.openTicket;
     if (id) screen.err(`${id} is already open, so its findings are used`);
     if (id) return { incident, ticket: await awaitFindings(id, session.repository, signal) };
     return {
       incident,
-      ticket: run && fresh.includes(incident) ? await turns(() => (signal.aborted ? null : run(incident))) : null,
+      ticket:
+        run && fresh.includes(incident)
+          ? await turns(() =>
+              signal.aborted ? null : run(incident, { by: getAuthorName(undefined), question: found.question }),
+            )
+          : null,
     };
   }
-  const findAll = (run?: RunTicket) => Promise.all(incidents.map((incident) => find(incident, run)));
-  if (fresh.length === 0 || signal.aborted) return findAll();
-  const onEvent: RunnerOptions['onEvent'] = (id, event) => {
-    const text = event.type === 'filed' ? event.violations[0]?.message : event.type === 'thought' && event.next;
-    if (text) screen.err(toOneLine(`${id}: ${text.replace(/^hand off to a person.*/s, 'done')}`, 120));
-  };
-  const asked = { by: getAuthorName(undefined), question };
-  const { withTicketRunner } = await import('../investigate/ticket-runner.js');
-  return withTicketRunner(inquiry, { asked, onEvent, onProgress: screen.err, signal }, findAll);
+  return Promise.all(found.incidents.map(find));
 }

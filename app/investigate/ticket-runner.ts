@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
@@ -17,50 +16,40 @@ import { createPayloadCodec } from '../client/payload-codec.js';
 import { openKeyring } from '../client/payload-keys.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
 import { loadMedicConfig } from '../config/medic.js';
-import { NAMESPACE, prepareStage } from '../instance/instance-handle.js';
-import { devServerAddress, devServerChild, devServerReadiness } from '../instance/process/dev-server.js';
-import { claimPort } from '../instance/process/ports.js';
-import { createSupervisor } from '../instance/process/supervisor.js';
-import { temporalCli } from '../instance/temporal-cli/provide.js';
 import { createDiagnosisActivities } from '../worker/activities.js';
 import { createNarrativeSink, type TicketEventListener } from '../worker/narrative-sink.js';
 import { createFailureRedactor } from '../worker/redact-failures.js';
 import { readWorkflowBundle } from '../worker/workflow-bundle.js';
 import type { Incident } from './incidents.js';
+import type { StartServer } from './temporary-server.js';
 
 export interface RunnerOptions {
-  readonly asked: NonNullable<TicketInput['inquiry']>;
+  readonly startServer: StartServer;
   readonly onEvent: TicketEventListener;
   readonly onProgress: (message: string) => void;
   /** Aborts the running tickets, which are archived as far as they got. */
   readonly signal: AbortSignal;
 }
 
-export type RunTicket = (incident: Incident) => Promise<Ticket>;
+type Asked = NonNullable<TicketInput['inquiry']>;
+
+export type RunTicket = (incident: Incident, asked: Asked) => Promise<Ticket>;
 
 const TASK_QUEUE = 'inquiry';
-/** Far from the usual port, which a Medic that starts meanwhile should get. */
-const PREFERRED_PORT = 17_233;
 const MAX_WALL_MS = 300_000;
 
 /**
- * Runs tickets on a Temporal server of their own, which keeps nothing on disk, so no later Medic can resume them. Their
- * worker has no activity that acts or notifies. Only their evidence and archive go to the home directory.
+ * Runs tickets on a temporary server. Their worker has no activity that acts or notifies. Only their evidence and archive
+ * go to the home directory.
  */
 export async function withTicketRunner<T>(
   inquiry: Inquiry,
   options: RunnerOptions,
   use: (run: RunTicket) => Promise<T>,
 ): Promise<T> {
-  const { path: cli } = await temporalCli({ onProgress: options.onProgress });
-  const { port, release } = await claimPort({ option: "the investigation's Temporal port", preferred: PREFERRED_PORT });
-  const endpoint = { address: devServerAddress({ port }), namespace: NAMESPACE };
-  const supervisor = createSupervisor({ report: () => {} });
-  const ends: (() => unknown)[] = [release, supervisor.stop];
+  const endpoint = await options.startServer();
+  const ends: (() => unknown)[] = [];
   try {
-    const logFile = join(prepareStage(inquiry.settings.home, 'kept'), 'logs', 'investigate.log');
-    const server = devServerChild({ cli, port, isDisposable: true, logFile });
-    await supervisor.start(server, { ...devServerReadiness(endpoint), port });
     const { client, connection } = await connectClient(endpoint);
     ends.push(() => connection.close());
     installRuntime(options.onProgress);
@@ -79,7 +68,9 @@ export async function withTicketRunner<T>(
       interceptors: { activity: [createFailureRedactor(secrets)] },
     });
     const { home } = inquiry.settings;
-    return await worker.runUntil(use((incident) => runTicket(incident, { ...options, ...activities, client, home })));
+    return await worker.runUntil(
+      use((incident, asked) => runTicket(incident, { ...options, ...activities, asked, client, home })),
+    );
   } finally {
     for (const end of ends.reverse()) await end();
   }
@@ -115,6 +106,7 @@ async function createActivities({ settings, subjectContexts, evidence, secrets, 
 }
 
 interface RunDeps extends RunnerOptions, Pick<BookkeepingActivities, 'admit'> {
+  readonly asked: Asked;
   readonly client: Client;
   readonly home: string;
 }
