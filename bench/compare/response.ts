@@ -64,7 +64,10 @@ async function measureCheckout(checkout: string, { dir, listServices, writeConfi
   const up = medic('up');
   try {
     for (const name of services)
-      await waitFor(`a snapshot of ${name}`, async () => (await listNodesWithSnapshots(openHomeStore(home), name))[0]);
+      await waitFor(`a snapshot of ${name}`, async () => {
+        if (up.exitCode !== null) throw new Error(`The Medic in ${checkout} did not start.`);
+        return (await listNodesWithSnapshots(openHomeStore(home), name))[0];
+      });
     await waitFor('a poll of the alerts', async () => alerts.isPolled());
     const { client, connection } = await connectClient({ ...readInstance({ home }), withinMs: 30_000 });
     const samples: Record<string, number>[] = [];
