@@ -1,4 +1,4 @@
-import { runAndCollect } from '../host/collect.js';
+import { type CollectedOutput, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
 import type { UnitControl } from '../policy/unit-commands.js';
 import { quote } from '../util/quote.js';
@@ -20,7 +20,7 @@ const PROPERTIES = [...STATE, ...DEPENDENTS, ...PULLED_IN, ...CONFLICTS];
 /** systemd links nearly every unit to these, which lead only to the units of early boot and shutdown. */
 const IMPLIED = /^(sysinit|shutdown|umount)\.target$|^-\.mount$|\.(slice|device)$/;
 const MAX_DEPTH = 8;
-const LIMITS = { timeoutMs: 5_000, maxBytes: 256 * 1024, canShareConnection: true };
+const LIMITS = { timeoutMs: 5_000, maxBytes: 256 * 1024, canShareConnection: true, isBrief: true };
 
 type UnitName = Pick<UnitControl, 'name' | 'manager'>;
 
@@ -94,7 +94,7 @@ async function walkUnits(
   let unread = [...new Set(first)];
   for (let depth = 0; depth < MAX_DEPTH && unread.length > 0; depth += 1) {
     const command = `${show} ${unread.map(quote).join(' ')}`;
-    const { outcome, output } = await runAndCollect(host, { command, ...LIMITS }, signal);
+    const { outcome, output } = await showOnce(host, command, signal);
     const shown = output.trim().split('\n\n').flatMap(parseUnit);
     if (outcome.exitCode !== 0 || shown.length === 0 || output.length >= LIMITS.maxBytes) break;
     units.push(...shown);
@@ -102,6 +102,17 @@ async function walkUnits(
     unread = [...new Set([...unread.slice(shown.length), ...shown.flatMap(listNext)])].filter((one) => !known.has(one));
   }
   return { units, isComplete: unread.length === 0 };
+}
+
+/** The reads in progress. A restart asks at the same time what stops with a unit and what starts with it. */
+const reads = new Set<{ host: Host; command: string; signal?: AbortSignal; result: Promise<CollectedOutput> }>();
+
+function showOnce(host: Host, command: string, signal?: AbortSignal): Promise<CollectedOutput> {
+  const same = [...reads].find((one) => one.host === host && one.command === command && one.signal === signal);
+  if (same) return same.result;
+  const read = { host, command, signal, result: runAndCollect(host, { command, ...LIMITS }, signal) };
+  reads.add(read);
+  return read.result.finally(() => reads.delete(read));
 }
 
 function parseUnit(block: string): ShownUnit | [] {

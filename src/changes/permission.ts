@@ -14,6 +14,7 @@ import { getHostKind } from './kinds.js';
 import { getHostInput } from './step.js';
 
 type Hosts = ReadonlyMap<string, Host>;
+type AskSudo = typeof askSudo;
 type Words = readonly string[];
 
 const ROOT_SHELL: Words = ['bash'];
@@ -126,9 +127,17 @@ export type Permission = { readonly refusal: Refusal } | { readonly warning?: st
 export async function checkPermission(step: Step, hosts: Hosts, signal?: AbortSignal): Promise<Permission> {
   const refusal = checkLevel(step, hosts);
   if (refusal) return { refusal };
+  // A step and its rollback often need the same rule, as a restart does.
+  const asked = new Map<string, ReturnType<AskSudo>>();
+  const ask: AskSudo = (host, commands) => {
+    const key = JSON.stringify([host.name, commands]);
+    const answer = asked.get(key) ?? askSudo(host, commands, signal);
+    asked.set(key, answer);
+    return answer;
+  };
   for (const call of listShellCalls(step)) {
     const host = hosts.get(call.host);
-    const denial = host?.control && (await askHost(step, call, host, signal));
+    const denial = host?.control && (await askHost(step, call, host, ask));
     if (!denial) continue;
     // Hand-written sudoers rules often allow a start but no stop, and such a start must keep working.
     const isTolerated = call !== step.call && host.control?.access === undefined;
@@ -137,13 +146,13 @@ export async function checkPermission(step: Step, hosts: Hosts, signal?: AbortSi
   return {};
 }
 
-async function askHost(step: Step, call: ShellCall, host: Host, signal?: AbortSignal): Promise<Refusal | null> {
+async function askHost(step: Step, call: ShellCall, host: Host, ask: AskSudo): Promise<Refusal | null> {
   const { sudo, doesMore } = getNeeds(step, call);
   const commands = sudo.filter((words) => words !== null);
   const hasLimit = isLimited(host.control?.access);
   const reliesOnLogin = hasLimit && doesMore && commands.length === 0 && !step.isCheck;
   if (commands.length === 0 && !reliesOnLogin) return null;
-  const { answers, isRoot } = await askSudo(host, [...commands, ROOT_SHELL], signal);
+  const { answers, isRoot } = await ask(host, [...commands, ROOT_SHELL]);
   if (isRoot && reliesOnLogin) return refuseLevel(host, 'repair', 'this command from a root login');
   if (mayUseRootShell(step, host) && answers.at(-1) !== 'denied') return null;
   const [first, ...others] = commands.filter((_, at) => answers[at] === 'denied');

@@ -7,7 +7,10 @@ export interface CollectedOutput {
 }
 
 interface CollectRequest
-  extends Pick<ShellRequest, 'command' | 'input' | 'timeoutMs' | 'canShareConnection' | 'isPeriodic' | 'read'> {
+  extends Pick<
+    ShellRequest,
+    'command' | 'input' | 'timeoutMs' | 'canShareConnection' | 'isPeriodic' | 'isBrief' | 'read'
+  > {
   readonly maxBytes: number;
 }
 

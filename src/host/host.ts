@@ -64,6 +64,8 @@ export interface ShellRequest {
   readonly isStep?: boolean;
   /** Marks a scheduled read, which may wait a moment for the shell that the shared connection keeps open. */
   readonly isPeriodic?: boolean;
+  /** Marks a short read that someone waits for. It uses that shell only if it is idle. */
+  readonly isBrief?: boolean;
   /**
    * Runs the command without the power to change the host. `sudo` says whether Medic may use sudo to set that up. Only
    * `runRead` sets this. `guard` defines the shell function `within_level`, which must accept each use of sudo.

@@ -55,7 +55,7 @@ export function createPollGroup(buildScript?: (commands: string) => string) {
     const command = buildScript?.(joined) ?? joined;
     const isPeriodic = poll.intervalMs !== undefined;
     const request = { command, timeoutMs, maxBytes: MAX_BYTES * commands.length, canShareConnection: true, isPeriodic };
-    const whole = await runAndCollect(host, request, signal);
+    const whole = await runAndCollect(host, { ...request, isBrief: true }, signal);
     const parts = whole.output.split(new RegExp(`\n${mark} (\\d+)\n`));
     const [own = { ...whole, atMs }, ...others] = Array.from({ length: (parts.length - 1) / 2 }, (_, at) => ({
       outcome: { ...EMPTY_OUTCOME, exitCode: Number(parts[2 * at + 1]) },

@@ -47,7 +47,7 @@ interface Login {
   readonly env: Readonly<Record<string, string>>;
 }
 
-interface Command extends Pick<ShellRequest, 'canShareConnection' | 'isPeriodic' | 'isStep' | 'timeoutMs'> {
+interface Command extends Pick<ShellRequest, 'canShareConnection' | 'isPeriodic' | 'isBrief' | 'isStep' | 'timeoutMs'> {
   /** Commands with the same value enter the host in the same way, so if one cannot start, neither can the others. */
   readonly entry: string;
   readonly signal?: AbortSignal;
@@ -160,8 +160,12 @@ class Connections {
   /** Starts a command on the shared connection, or returns `null` if it has to wait. */
   #share(master: Master, command: Command, waitedMs: number): Promise<CommandOutcome> | null {
     const { shell, sessions } = master;
-    if (command.isPeriodic && shell.isIdle)
-      return this.#tryRoute((onStart) => command.run('', onStart, shell), { ...command, isPeriodic: false });
+    if ((command.isPeriodic || command.isBrief) && shell.isIdle)
+      return this.#tryRoute((onStart) => command.run('', onStart, shell), {
+        ...command,
+        isPeriodic: false,
+        isBrief: false,
+      });
     const maxWaitMs = command.isPeriodic ? Math.min(SHELL_WAIT_MS, command.timeoutMs / 2) : 0;
     if (Math.max(waitedMs, shell.busyMs) < maxWaitMs) return null;
     return sessions < MAX_SESSIONS ? runInSession(master, command) : null;

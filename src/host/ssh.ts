@@ -68,10 +68,11 @@ export function createSshHost({
     run(request, signal) {
       if (!connections) return create('').run(request, signal);
       // A container is entered anew for each command, because it may have been replaced.
-      const isPeriodic = request.isPeriodic && shell === LOGIN_SHELL && request.input === undefined;
+      const fitsShell = shell === LOGIN_SHELL && request.input === undefined;
       return connections.run({
         ...request,
-        isPeriodic,
+        isPeriodic: fitsShell && request.isPeriodic,
+        isBrief: fitsShell && request.isBrief,
         entry,
         signal,
         run: (...route) => create(...route).run(request, signal),

@@ -19,7 +19,7 @@ export async function askSudo(
 ): Promise<SudoAnswers> {
   const questions = commands.map((words, at) => `echo "${at} $(ask ${words.map(quote).join(' ')})"`);
   const command = [SUDO_ALLOWS, readShellFile('src/host/ask-sudo.sh'), ...questions].join('\n');
-  const request = { command, timeoutMs: 10_000, maxBytes: 64 * 1024, canShareConnection: true };
+  const request = { command, timeoutMs: 10_000, maxBytes: 64 * 1024, canShareConnection: true, isBrief: true };
   const lines = (await runAndCollect(host, request, signal)).output.split('\n');
   const isRoot = lines.includes('0 root');
   const find = (at: number) => (['allowed', 'denied'] as const).find((answer) => lines.includes(`${at} ${answer}`));

@@ -169,7 +169,7 @@ function buildScript({ input, timeoutMs, killAfterMs, ...request }: Request, mar
   const block = `{ ${script}\n}\n`;
   // Bash reads a script from a pipe a byte at a time, but `read -N` takes it in blocks. The poll shell does that itself.
   const reader = `LC_ALL=C IFS='' read -r -N ${Buffer.byteLength(block)} medic_script && eval "$medic_script"; exit`;
-  return request.isPeriodic || block.length < LARGE_SCRIPT_CHARS ? block : `${reader}\n${block}`;
+  return request.isPeriodic || request.isBrief || block.length < LARGE_SCRIPT_CHARS ? block : `${reader}\n${block}`;
 }
 
 /** The command's input follows the script. Each line is sent as a comment, so that bash can never run it. */

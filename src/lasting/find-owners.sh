@@ -136,8 +136,8 @@ inspect_copies() {
   done
 }
 
-# Reports the job $1, whose commands are $2 and whose file is $3. Fails unless it, or a script that it runs, may name one
-# of the paths. It counts the job in the caller's `job_count`.
+# Reports the job $1, whose commands are $2 and whose file is $3, or else its unit's. Fails unless it, or a script that
+# it runs, may name one of the paths. It counts the job in the caller's `job_count`.
 inspect_job() {
   local text=$2 file
   job_count=$((job_count + 1))
@@ -149,7 +149,7 @@ inspect_job() {
   done
   may_name_path "$text" || return
   emit job "$1" "$text"
-  emit defined "$1" "$(stat -Lc %Y -- "$3")"
+  emit defined "$1" "$(stat -Lc %Y -- "${3:-$(property FragmentPath "$1")}")"
   inspect_copies "$1" "$text"
   return 0
 }
@@ -165,7 +165,7 @@ inspect_timer() {
   service=$(property Triggers "$timer")
   [ -n "$service" ] || return
   commands=$(timeout 2 systemctl cat -- "$service" | grep -E '^(Exec|Environment=|WorkingDirectory=)')
-  inspect_job "$timer" "$commands" "$(property FragmentPath "$timer")" || return
+  inspect_job "$timer" "$commands" || return
   emit installed "$timer" "$(property UnitFileState "$timer")"
   started=$(property ExecMainStartTimestamp "$service")
   if [ -n "$started" ]; then
@@ -196,16 +196,23 @@ inspect_jobs() {
 
 # The last record shows that the output is complete.
 main() {
-  local path
+  local path field
   # What the other tools find is still true, so the search goes on.
   if needs "$what" timeout grep sed head cut sort stat readlink date cmp; then
     journalctl --version > /dev/null || report_if_systemd $? journalctl
   fi
-  for path in "${paths[@]}"; do
-    inspect_file "$path"
-  done
-  inspect_jobs
-  emit out end ''
+  # The two searches run side by side. A pipe holds the records of the second until those of the first are printed.
+  {
+    inspect_jobs
+    emit out end ''
+  } | {
+    for path in "${paths[@]}"; do
+      inspect_file "$path" < /dev/null
+    done
+    while IFS='' read -r -d '' field; do
+      printf '%s\0' "$field"
+    done
+  }
 }
 
 # The script itself may arrive on standard input.
