@@ -182,10 +182,14 @@ function readFiles(survey: Survey, resident: Resident): Promise<NodeFiles> {
 
 async function listFiles(survey: Survey, { service, node }: Resident): Promise<NodeFiles> {
   const observer = cacheResponses({
-    http: async (call, signal) =>
-      service.recallResponse?.(call) ??
-      (node && (await service.compareFiles?.(node.name, signal))) ??
-      service.observer.http(call, signal),
+    async http(call, signal) {
+      const recent = service.recallResponse?.(call);
+      if (recent || !node) return recent ?? service.observer.http(call, signal);
+      const dependencies = await service.recallDependencies?.(node.name);
+      if (dependencies)
+        return { status: 200, node: node.name, body: JSON.stringify({ dependencies, differences: [] }) };
+      return (await service.compareFiles?.(node.name, signal)) ?? service.observer.http(call, signal);
+    },
   });
   const readData = async () => {
     const placements = listPlacements(service, await service.observer.observe('vitals', survey.signal));

@@ -231,6 +231,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       interval,
       objects: state.objects,
       limit: limitSnapshots,
+      observeNodes: deps.isOnDemand && ((signal) => own.observer.observe('vitals', signal)),
       sight: hostIndexes.openSight(subjectContexts, name, { hosts: open.hosts, hostSettings: config?.hosts }, graph),
       lookNextDoor:
         graph &&

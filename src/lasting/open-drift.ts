@@ -16,7 +16,7 @@ import type { NodeInCluster } from '../drift/compare/related.js';
 import { serializeComparison } from '../drift/compare/serialize.js';
 import { contributeDiff, DIFF_USAGE, isDiffCall, parseDiffPath } from '../drift/diff-api.js';
 import { type HostSight, readOtherHosts, readOwnHost } from '../drift/host-index/host-reports.js';
-import { recallNeighbour, recallSecrets } from '../drift/host-index/unchanged.js';
+import { recallDependencies, recallNeighbour, recallSecrets } from '../drift/host-index/unchanged.js';
 import { FaultSnapshots } from '../drift/recovery/watch.js';
 import { watchNodeChanges } from '../drift/seen/watch.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from '../drift/snapshot/keeper.js';
@@ -46,6 +46,8 @@ export interface DriftDeps
   /** The time between two snapshots of a node, or `off` for none. If omitted, it depends on the number of nodes. */
   readonly interval?: number | 'off';
   readonly sight?: HostSight;
+  /** Reads the nodes and their processes without the sources of the checks, for a process that does not monitor them. */
+  readonly observeNodes?: (signal: AbortSignal) => Promise<unknown>;
   readonly lookNextDoor?: (host: string, since: Instant, ownRead: Promise<unknown>) => Promise<NextDoor | undefined>;
 }
 
@@ -138,6 +140,20 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const readState = async (signal?: AbortSignal): Promise<unknown> =>
     last && isRecent(last) ? last.state : observer.observe('vitals', signal);
 
+  const { observeNodes } = deps;
+  const readNodesOnly = observeNodes && cacheBriefly(() => observeNodes(closing.signal), watch.sampleMs, now);
+  /** Enough to list the nodes, which is all that a neighbour's ticket usually needs. */
+  const readNodeState = (signal?: AbortSignal): Promise<unknown> =>
+    readNodesOnly && !(last && isRecent(last)) ? readNodesOnly() : readState(signal);
+
+  const findRunningNode = async (name: string) => {
+    const state = await readNodeState(closing.signal);
+    const node = describeNodes(state).find((one) => one.name === name && one.isUp);
+    const status = node && subject.processStatus?.(state, name);
+    const startedAt = status?.known && status.value.state === 'running' ? status.value.startedAt : null;
+    return node && startedAt ? { node, startedAt } : null;
+  };
+
   const findNode = async (name: string, signal?: AbortSignal): Promise<ComparedNode | null> => {
     const state = await readState(signal);
     const nodes = describeNodes(state);
@@ -169,12 +185,9 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
 
   /** The comparison that asks reads its own host's network, so a node there that has not changed needs no read. */
   const readChanges = async (name: string, isSameHost = false) => {
-    const state = isSameHost ? await readState(closing.signal) : undefined;
-    const node = isSameHost && describeNodes(state).find((one) => one.name === name && one.isUp);
-    const status = node ? subject.processStatus?.(state, name) : undefined;
-    const startedAt = status?.known && status.value.state === 'running' ? status.value.startedAt : null;
+    const found = isSameHost && (await findRunningNode(name));
     return (
-      (node && startedAt && (await recallNeighbour(node, startedAt, { ...shared, ...watch }))) || readOutline(name)
+      (found && (await recallNeighbour(found.node, found.startedAt, { ...shared, ...watch }))) || readOutline(name)
     );
   };
 
@@ -248,7 +261,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
 
   /** Reads the nodes on a host that have had no snapshot or comparison since this process started. */
   const readNewNodes = async (host: string) => {
-    const nodes = describeNodes(last ? last.state : await observer.observe('vitals', closing.signal));
+    const nodes = describeNodes(last ? last.state : await readNodeState(closing.signal));
     const unread = nodes.filter((node) => node.host === host && !nodeSecrets.has(node));
     const read = async (node: NodeDescription) => {
       const values = await recallSecrets(node, { ...shared, ...watch });
@@ -277,6 +290,12 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
       const found = api === DIFF_API ? compared.get(path) : undefined;
       return found && isRecent(found) ? found.response : null;
     },
+    async recallDependencies(name) {
+      const found = await findRunningNode(name);
+      // A comparison that a plan's check reuses may be as old.
+      const sampleMs = MAX_STATE_AGE_SAMPLES * watch.sampleMs;
+      return found && recallDependencies(found.node, found.startedAt, { ...shared, sampleMs });
+    },
     async compareFiles(name, signal) {
       const target = await findNode(name, signal);
       const result = target && (await comparer.compareFiles(target, signal));
@@ -296,7 +315,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
       };
       return toDataOwner(subject.name, await Promise.all(nodes.map(withStored)));
     },
-    listNodes: async (signal) => describeNodes(await readState(signal)),
+    listNodes: async (signal) => describeNodes(await readNodeState(signal)),
     readChanges,
     hasRestarted: history && ((node) => history.hasRestarted(node)),
     listMissingSnapshots: () => keeper.listMissing(),

@@ -3,7 +3,7 @@ import type { Step } from '../domain/approval/proposal.js';
 import type { DataOwner, Restoration } from '../domain/changes/prepared.js';
 import type { AlertCheck, AlertQuestion } from '../domain/diagnosis/alert-reading.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
-import type { NeighbourChanges } from '../domain/drift/comparison.js';
+import type { Comparison, NeighbourChanges } from '../domain/drift/comparison.js';
 import type { RecoveredNode } from '../domain/drift/recovery.js';
 import type { ChangeSign } from '../domain/episodes/signs.js';
 import type { Instant, Target, TicketId } from '../domain/ids.js';
@@ -99,6 +99,8 @@ export interface OpenSubject<P = unknown, Definition = ServiceDefinition<P>> {
   saveHistory?(): Promise<void>;
   /** Returns a costly query's latest response, if it is no older than the policy allows a cluster state to be. */
   recallResponse?(call: HttpCall): HttpResult | null;
+  /** The paths in a node's snapshot, or `null` unless the host's index shows that they still hold. */
+  recallDependencies?(node: Target): Promise<Omit<Comparison['dependencies'], 'peerAddresses'> | null>;
   /** A cheaper comparison of a node, which has all its files but no logs. Returns `null` if they cannot be read. */
   compareFiles?(node: Target, signal?: AbortSignal): Promise<HttpResult | null>;
   /** The names of the declared queries. */

@@ -5,9 +5,12 @@ import type { CollectDeps } from '../snapshot/collect.js';
 import { omitNames } from '../snapshot/node-secrets.js';
 import { SECRET_FILE } from '../snapshot/path-facts.js';
 import { isVerbatim } from '../snapshot/secrets.js';
+import type { Snapshot } from '../snapshot/snapshot.js';
 import type { BaselineStore } from '../snapshot/store.js';
 import { KEY_FILE } from './contents.js';
-import { hasSameStartFiles } from './node-view.js';
+import { listFileChanges } from './differences.js';
+import type { HostFiles } from './files.js';
+import { hasSameStartFiles, isNearby } from './node-view.js';
 
 /* Answers that need no read of a node, because one pass over its host shows that its snapshot still holds. */
 
@@ -38,10 +41,27 @@ export async function recallNeighbour(
   return isSameRun ? { isFailing: false, startedAt, changes: [] } : null;
 }
 
+/** Only the edit of a file elsewhere cannot give a node another file to read, as a new drop-in or link can. */
+const mayHaveNewFiles = ({ files, latest }: { readonly files: HostFiles; readonly latest: Snapshot }): boolean =>
+  listFileChanges(files, Date.parse(latest.at)).some(
+    ({ path, before, after }) => before?.entry !== 'file' || after?.entry !== 'file' || isNearby(latest, path),
+  );
+
+/** Says which paths a node uses. Returns `null` if it has restarted since its snapshot, or may read other files now. */
+export async function recallDependencies(
+  node: NodeDescription,
+  startedAt: Instant,
+  deps: Deps,
+): Promise<Snapshot['dependencies'] | null> {
+  const found = await findUnchanged(node, deps);
+  const isSameRun = found?.latest.process.startedAtMs === Date.parse(startedAt);
+  return found && isSameRun && !mayHaveNewFiles(found) ? found.latest.dependencies : null;
+}
+
 /** Lists the secrets in a node's folders. Returns `null` if its startup files or its unit may have any more. */
 export async function recallSecrets(node: NodeDescription, deps: Deps): Promise<readonly string[] | null> {
   const found = await findUnchanged(node, deps);
-  if (!found || found.index.lastChangeMs > Date.parse(found.latest.at)) return null;
+  if (!found || mayHaveNewFiles(found)) return null;
   const { lines, facts, inodes, configFolders = [] } = found.latest;
   const isPlain = ([key, value]: [string, string | null]) =>
     value?.startsWith(SECRET_FILE) ? KEY_FILE.test(key.slice(key.indexOf('/'))) : isVerbatim(value ?? '');

@@ -68,14 +68,20 @@ export function openBaselineStore(
 ): BaselineStore {
   const getName = ({ name }: NodeDescription) => `${getFolder(subject)}/${encodeURIComponent(name)}${SUFFIX}`;
   const getKey = ({ host, runner }: NodeDescription) => JSON.stringify([FORMAT, host, runner]);
+  // Redacting a baseline costs far more than fetching it, and one comparison reads it several times.
+  const parsed = new Map<Target, WeakRef<{ key: string; content: Uint8Array; baseline: Baseline }>>();
   return {
     async read(node) {
-      const content = await objects.read(getName(node));
+      const [key, content] = [getKey(node), await objects.read(getName(node))];
+      if (!content) return null;
+      const known = parsed.get(node.name)?.deref();
+      if (known?.key === key && Buffer.compare(known.content, content) === 0) return known.baseline;
       try {
-        const stored = content && JSON.parse(String(gunzipSync(content, { maxOutputLength: MAX_STORED_BYTES })));
-        return stored?.key === getKey(node)
-          ? mapBaseline(stored.baseline, (one) => redactStored(one, hosts?.get(node.host)))
-          : null;
+        const stored = JSON.parse(String(gunzipSync(content, { maxOutputLength: MAX_STORED_BYTES })));
+        if (stored.key !== key) return null;
+        const baseline = mapBaseline(stored.baseline, (one) => redactStored(one, hosts?.get(node.host)));
+        parsed.set(node.name, new WeakRef({ key, content, baseline }));
+        return baseline;
       } catch {
         return null;
       }

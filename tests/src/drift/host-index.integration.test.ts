@@ -18,6 +18,7 @@ import { buildFilesCall } from '../../../src/domain/drift/comparison.js';
 import { LIMITS } from '../../../src/drift/host-index/files.js';
 import type { HostIndex, HostIndexDeps } from '../../../src/drift/host-index/host-index.js';
 import { reportChanges } from '../../../src/drift/host-index/report.js';
+import { recallDependencies } from '../../../src/drift/host-index/unchanged.js';
 import { listWatched } from '../../../src/drift/host-index/watched.js';
 import { EMPTY_OUTCOME, type Host } from '../../../src/host/host.js';
 import { createLocalHost } from '../../../src/host/local.js';
@@ -81,6 +82,36 @@ function createHost(files: Record<string, string>) {
     listRead: () => rig.commands.splice(0).flatMap((one) => /^index_files=.*/.exec(one)?.[0].replaceAll(dir, '') ?? []),
   });
 }
+
+describe("the paths in a node's snapshot", () => {
+  const STARTED = '2026-01-01T00:00:00.000Z';
+
+  it.each([
+    ['hold after an edit elsewhere', 'etc/other.conf', STARTED, true],
+    ['do not hold after a restart', 'etc/other.conf', '2026-01-02T00:00:00.000Z', false],
+    ['do not hold after an edit of a startup file', 'etc/app.conf', STARTED, false],
+    ['do not hold after an edit in its folder', 'etc/app/site.conf', STARTED, false],
+    ['do not hold once any file is new', 'etc/new.conf', STARTED, false],
+  ])('%s', async (...[, written, startedAt, holds]) => {
+    const host = createHost({ 'etc/app.conf': 'a\n', 'etc/app/site.conf': 'a\n', 'etc/other.conf': 'a\n' });
+    const [index, path] = [host.open(), host.at('etc/app.conf')];
+    index.claim('app-1', { service: 'app', files: [path], folders: [] });
+    await index.keep();
+    const { inode: number, sizeBytes, changedAtMs } = index.findClaimed(path);
+    const snapshot = {
+      at: new Date(changedAtMs - 60_000).toISOString(),
+      process: { startedAtMs: Date.parse(STARTED) },
+      dependencies: { startFiles: [path] },
+      configFolders: [host.at('etc/app')],
+      inodes: { [path]: { number, sizeBytes, changedAtMs: Math.floor(changedAtMs / 1000) * 1000 } },
+    };
+    host.write(written, 'changed\n');
+    const store = { read: async () => ({ atStart: snapshot, latest: snapshot }) };
+    const deps = { store, findIndex: () => index, now: Date.now, sampleMs: 0 };
+    const found = await recallDependencies({ host: 'here', runner: { kind: 'systemd' } }, startedAt, deps);
+    expect(found).toEqual(holds ? snapshot.dependencies : null);
+  });
+});
 
 describe('the changes on a host', () => {
   it('include an edit at any depth, a new file, a deletion, a mode and a link, with what was there before', async () => {
