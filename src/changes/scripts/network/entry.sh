@@ -13,11 +13,12 @@
 #   entry      the entry, in the format that `NetworkTable` in src/domain/changes/change.ts describes
 #   exact      set if only an equal line matches. In a firewall rule, extra words change the meaning.
 #   first      1 to add the entry at the top, or empty to add it at the end
-# From frame.sh: dir
-declare -g operation entry exact first dir
+# From frame.sh: action, dir
+declare -g operation entry exact first action dir
 
 # shellcheck disable=SC2206 # An entry is a list of words.
 words=($entry)
+is_read=''
 
 # Prints the entries with single spaces, except in lines with quoted text.
 entries() {
@@ -40,10 +41,9 @@ has_words() {
   [[ $n == "${#words[@]}" && ${1%% *} == "${words[0]}" ]]
 }
 
-# Prints the lines that match the entry. Fails only if the table cannot be listed.
+# Prints the lines of the table $1 that match the entry.
 matches() {
-  local all line
-  all=$(entries) || return
+  local all=$1 line
   if [ -s "$dir/entry" ]; then
     grep -Fx -f "$dir/entry" <<< "$all"
   elif ! grep -Fx -- "$entry" <<< "$all" && [ -z "$exact" ]; then
@@ -56,22 +56,39 @@ matches() {
   return 0
 }
 
+# Sets `listing` to the table and `matched` to the lines that match. Everything before the change shares one reading.
+read_table() {
+  [ -z "$is_read" ] || return 0
+  listing=$(entries) || return
+  matched=$(matches "$listing")
+  is_read=1
+}
+
+# Takes that reading outside the subshell in which `state` runs, which reports a failure.
+locate() {
+  is_read=''
+  if [ "$action" = apply ]; then
+    read_table 2> /dev/null
+  fi
+}
+
 # Prints whether the table has the entry, and how often.
 state() {
-  local lines count
-  lines=$(matches) || return
-  count=$(grep -c . <<< "$lines")
-  case $count in
-    0) echo absent ;;
-    1) echo present ;;
-    *) echo "present $count times" ;;
+  read_table || return
+  case $matched in
+    '') echo absent ;;
+    *$'\n'*) echo "present $(grep -c . <<< "$matched") times" ;;
+    *) echo present ;;
   esac
 }
 
 # Stops unless an entry to add is new, or an entry to delete matches one line. Sets `found` to that line.
 check() {
-  found=$(matches) || fail "the entries cannot be listed: check the names in the entry, and that the host has sudo"
-  found=$(sort -u <<< "$found")
+  read_table || fail "the entries cannot be listed: check the names in the entry, and that the host has sudo"
+  found=$matched
+  if [[ $found == *$'\n'* ]]; then
+    found=$(sort -u <<< "$found")
+  fi
   if [ "$operation" = add ]; then
     [ -z "$found" ] || fail "the entry already exists"
   elif [ -z "$found" ]; then
@@ -83,12 +100,17 @@ check() {
   fi
 }
 
-# Records the table, and the line to delete with its position.
+# Records the table, and the line to delete with its position. The change follows, so the reading is not used again.
 save() {
-  entries > "$dir/list" || return
+  local numbered
+  is_read=''
+  if [ -n "$listing" ]; then
+    printf '%s\n' "$listing"
+  fi > "$dir/list" || return
   if [ "$operation" != add ]; then
     printf '%s\n' "$found" > "$dir/entry" || return
-    position "$found" > "$dir/position"
+    numbered=$(grep -nFx -- "$found" "$dir/list") || return
+    echo "${numbered%%:*}" > "$dir/position"
   fi
 }
 
@@ -116,7 +138,7 @@ apply() {
 undo() {
   local at last
   if [ "$operation" = add ]; then
-    delete "$(matches | sed -n 1p)"
+    delete "$(matches "$(entries)" | sed -n 1p)"
   else
     at=$(< "$dir/position")
     last=$(($(entries | wc -l) + 1))

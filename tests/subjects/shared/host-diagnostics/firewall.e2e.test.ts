@@ -155,6 +155,13 @@ describeNamespaces('real firewalls and shapers', () => {
     expect(found['packet-filter'].status).toBe('supported');
     expect(found['packet-filter'].cure.steps).toHaveLength(steps);
     expect(found['packet-filter'].returnsWithinMs !== undefined).toBe(script.includes('--probability 0.3 -j DROP'));
+    // Only this order rolls back exactly, so no other may run as a batch.
+    const [first, ...later] = found['packet-filter'].cure.steps;
+    const { canFollow } = TIKV.actions.find(({ name }) => name === first.action);
+    for (const { target } of later) {
+      expect(canFollow(found.clusterState, first.target, target)).toBe(true);
+      expect(canFollow(found.clusterState, target, first.target)).toBe(false);
+    }
     const rollBack = repair(found, found['packet-filter']);
     expect(await network.listWorking()).toHaveLength(12);
     rollBack();
