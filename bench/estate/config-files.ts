@@ -3,7 +3,8 @@ export const USUAL_FILES = 800;
 
 const PER_FOLDER = 10;
 
-export const getConfigPath = (at: number): string => `/etc/package-${Math.floor(at / PER_FOLDER)}/part-${at}.conf`;
+export const getConfigPath = (at: number): string =>
+  `/etc/package-${1_000 + Math.floor(at / PER_FOLDER)}/part-${at % PER_FOLDER}.conf`;
 
 /** About 2 KB, half of it comments. The files are about equally long and all different, so that no cache helps. */
 export const buildConfigText = (at: number): string =>

@@ -32,6 +32,8 @@ export interface RestartWatchDeps extends RestartCheckDeps {
 }
 
 const MAX_CONCURRENT_NODES = 6;
+/** Without a validator, only the change log waits for a look at the host, so it is taken at one poll in this many. */
+const POLLS_WITHOUT_VALIDATOR = 4;
 
 /** Follows the index of each node's host, and asks the service's validator after any change there. */
 export class RestartWatch {
@@ -96,13 +98,12 @@ export class RestartWatch {
   }
 
   async #poll(nodes: readonly NodeDescription[]): Promise<void> {
-    const { memory, onWarnings, signal, now, getPollMs } = this.#deps;
-    const afterMs = now() - getPollMs(nodes.length);
+    const { memory, onWarnings, signal, getPollMs } = this.#deps;
     if (!this.#reported) {
       this.#reported = ((await memory?.read()) as readonly RestartWarning[] | null) ?? [];
       for (const one of this.#reported) if (!this.#passed.has(one.node)) this.#warnings.set(one.node, one);
     }
-    await pLimit(MAX_CONCURRENT_NODES).map(nodes, (node) => this.#pollNode(node, afterMs));
+    await pLimit(MAX_CONCURRENT_NODES).map(nodes, (node) => this.#pollNode(node, getPollMs(nodes.length)));
     const warnings = nodes.flatMap(({ name }) => this.#warnings.get(name) ?? []);
     // A service that does not answer lists no nodes, which clears nothing.
     if (signal.aborted || nodes.length === 0 || JSON.stringify(warnings) === JSON.stringify(this.#reported)) return;
@@ -111,15 +112,15 @@ export class RestartWatch {
     await memory?.write(warnings);
   }
 
-  async #pollNode(node: NodeDescription, afterMs: number): Promise<void> {
-    const { findIndex, findValidator, store } = this.#deps;
+  async #pollNode(node: NodeDescription, pollMs: number): Promise<void> {
+    const { findIndex, findValidator, store, now } = this.#deps;
     const index = findIndex?.(node.host);
     const hasValidator = findValidator(node) !== null;
     // Entering a container costs more than all the rest, so it is done only for a validator.
     if (!index || (!hasValidator && node.runner.kind === 'container' && node.runner.isHost)) return;
     const paths = this.#watched.get(node.name) ?? this.#claim(node, (await store.read(node))?.latest);
     if (!paths) return;
-    await index.poll(afterMs);
+    await index.poll(now() - pollMs * (hasValidator ? 1 : POLLS_WITHOUT_VALIDATOR));
     if (!hasValidator || !node.isUp) return;
     const [known, stamp] = [this.#stamps.get(node.name), describeWatched(index, paths)];
     const isUnchanged = known === undefined ? await this.#isAsStored(node, index) : known === stamp;

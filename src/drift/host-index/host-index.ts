@@ -202,7 +202,8 @@ export class HostIndex {
   async #save(files: HostFiles, stored: HostFiles | null, changes: readonly FileChange[]): Promise<boolean> {
     const { store, openLog } = this.#deps;
     if (!openLog || !(await logFileChanges(changes, files, openLog))) return false;
-    if (JSON.stringify({ ...files, atMs: stored?.atMs }) === JSON.stringify(stored)) return store.renew();
+    if (files.digest === stored?.digest && JSON.stringify({ ...files, atMs: stored.atMs }) === JSON.stringify(stored))
+      return store.renew();
     return store.write(files).then(
       () => true,
       () => false,

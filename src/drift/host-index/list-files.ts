@@ -30,13 +30,18 @@ const MAX_BYTES = 12 * 1024 ** 2;
 const TYPES: Readonly<Record<string, string>> = { f: 'file', d: 'directory', p: 'fifo', s: 'socket' };
 const ENTRY = /^(\w) ([0-7]+) (\d+) (\d+) (\S+) (\S+) ([^/]*)\/(.*)$/s;
 
+/** Where sudo allowed the last script, it is not asked first. That would cost as much as the listing. */
+const ranAsRoot = new WeakSet<Host>();
+
 /** Runs one of the index's scripts. `why` is set if it did not finish. */
 export async function runIndexScript({ host, mayUseRoot, signal }: Login, script: string, isPeriodic = false) {
-  const command = mayUseRoot ? asRoot(script, SECONDS) : script;
+  const command = mayUseRoot ? asRoot(script, SECONDS, ranAsRoot.has(host)) : script;
   const limits = { timeoutMs: (SECONDS + 1) * 1000, maxBytes: MAX_BYTES + 1024 };
   const request = { command, ...limits, canShareConnection: true, isPeriodic };
   const { output, outcome } = await runAndCollect(host, request, signal);
   const records = new Records(output);
+  if (records.output('uid') === '0') ranAsRoot.add(host);
+  else if (mayUseRoot) ranAsRoot.delete(host);
   return { records, bytes: outcome.bytes, why: records.output('failure') ?? explainMissingExitCode(outcome) };
 }
 

@@ -76,6 +76,7 @@ list_entries() {
 
 main() {
   local digest owner=%u:%g
+  emit out uid "$EUID"
   if [ -n "$inside" ]; then
     exclude_replaced || return
     # Many images have no account names.
@@ -86,7 +87,8 @@ main() {
   digest=$(list_entries %U:%G | head -c "$max_bytes" | cksum)
   emit out digest "$digest"
   if [[ $known_digest != any && (-z $digest || $digest != "$known_digest") ]]; then
-    if lacks_tool gnu-find head cksum timeout; then
+    # A host whose list is known has passed this test before.
+    if [[ -z $known_digest || -z $digest ]] && lacks_tool gnu-find head cksum timeout; then
       emit out failure "$tool_problem"
       return
     fi

@@ -22,6 +22,7 @@ max_total_text_bytes=$max_bytes
 
 # Bash writes each line by itself, and sshd would send a packet for each. `head` writes blocks.
 {
+  emit out uid "$EUID"
   for file in "${index_files[@]}"; do
     read_file "$file" unscanned
     emit tried "$file" ''
