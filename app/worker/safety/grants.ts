@@ -54,6 +54,9 @@ export const filterTokens = (tokens: readonly ApiToken[], stands: Stands): ApiTo
       scopes: token.scopes.filter((scope) => stands(`web.tokens.${token.name}.scopes: ${scope}`)),
     }));
 
+/** Granted unless a host is set to `observe`. It lets the host's tickets repair services that consent. */
+export const getHostRepairsKey = (subject: string): string => `${subject}.autonomy: not observe`;
+
 /** Each level includes those below it. */
 export function filterAutonomy(at: string, autonomy: Autonomy, stands: Stands): Autonomy {
   const lost = AUTONOMY.slice(1, AUTONOMY.indexOf(autonomy) + 1).findIndex(

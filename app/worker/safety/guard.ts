@@ -15,6 +15,7 @@ import {
   filterPerson,
   filterPolicy,
   filterTokens,
+  getHostRepairsKey,
   hashValue,
   type Stands,
 } from './grants.js';
@@ -44,7 +45,11 @@ export class SafetyGuard {
 
   async limitAuthority(authority: Authority): Promise<Authority> {
     await this.options.exchange.sendEdits();
-    return filterAuthority(authority, this.#stands);
+    const observed = (this.options.exchange.own?.settings ?? []).flatMap(({ key, part }) =>
+      key === getHostRepairsKey(part) && !this.#stands(key) ? [[part, 'observe'] as const] : [],
+    );
+    const autonomy = { ...authority.autonomy, ...Object.fromEntries(observed) };
+    return filterAuthority({ ...authority, autonomy }, this.#stands);
   }
 
   async limitAccess({ people, tokens }: AccessList): Promise<AccessList> {

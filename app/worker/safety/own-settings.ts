@@ -8,7 +8,15 @@ import { getEffectiveAutonomy, type PolicyFile } from '../../../src/policy/polic
 import { reloadMedicConfig } from '../../config/config-reloader.js';
 import { planImplicitSubjects } from '../../config/implicit-subjects.js';
 import type { MedicConfig } from '../../config/medic.js';
-import { filterAuthority, filterAutonomy, filterPolicy, filterTokens, hashValue, type Stands } from './grants.js';
+import {
+  filterAuthority,
+  filterAutonomy,
+  filterPolicy,
+  filterTokens,
+  getHostRepairsKey,
+  hashValue,
+  type Stands,
+} from './grants.js';
 import type { SafetySetting } from './record.js';
 import { getSubjectPart, listStartupSettings } from './startup-settings.js';
 
@@ -67,8 +75,10 @@ function listSettings(config: MedicConfig, policies: ReadonlyMap<string, PolicyF
   if (web.enabled) filterTokens(web.tokens, collect('web'));
   for (const [name, value] of Object.entries(repairs))
     settings.push({ key: `repairs.${name}`, kind: 'limit', part: 'team', value: String(value) });
-  for (const { name, host } of planImplicitSubjects(config).byName.values())
+  for (const { name, host } of planImplicitSubjects(config).byName.values()) {
     if (host) filterAutonomy(name, host.autonomy ?? 'observe', collect(name));
+    if (host && host.autonomy !== 'observe') collect(name)(getHostRepairsKey(name));
+  }
   for (const { name, autonomy, hosts, policy: path } of subjects) {
     const part = getSubjectPart(name);
     for (const host of hosts) parts.add(`${part}.hosts.${host.name}`);

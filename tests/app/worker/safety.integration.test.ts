@@ -117,6 +117,7 @@ async function start(worker: string, files: string, modifiedS?: number) {
         unsigned,
         autonomy,
         hostAutonomy: (await loadPolicy('host.spare')).autonomy,
+        hostLimit: authority.autonomy['host.spare'],
         preApprovals: preApproved.length,
         scopes: (await guard.limitAccess(await createAccessReader(configFile)())).tokens.flatMap(
           ({ scopes }) => scopes,
@@ -138,6 +139,12 @@ describe.each([
   ['a top-level autonomy', 'repairs:', 'autonomy: { app: ask }\nrepairs:', { autonomy: 'ask' }],
   ["lowering a policy's autonomy", '"playbooks"', 'observe', { autonomy: 'observe' }],
   ["lowering a host's autonomy", ', autonomy: ask', '', { hostAutonomy: 'observe' }],
+  [
+    'setting a host to observe',
+    ', autonomy: ask',
+    ', autonomy: observe',
+    { hostAutonomy: 'observe', hostLimit: 'observe' },
+  ],
   ['lowering a pre-approved rate', '5 per', '1 per', { preApprovals: 0 }],
   ['replacing a token', 'aaaa', 'bbbb', { scopes: [] }],
   ['narrowing a token', 'read, respond', 'read', { scopes: ['read'] }],
