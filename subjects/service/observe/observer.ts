@@ -47,6 +47,14 @@ export function countRestarts(
   return { starts, recent: recent + added, lastRestartMs: added > 0 ? nowMs : history.lastRestartMs };
 }
 
+/** A SysV daemon that was started through `su` leaves its unit, which then looks as if the daemon had died. */
+export function withPortEvidence(process: Reading<ProcessStatus>, port: Reading<Connection>): Reading<ProcessStatus> {
+  if (!process.known || !process.value.isStillActive || !port.known || port.value.kind !== 'open') return process;
+  const { isStillActive: _isActive, hasNoStopRecord: _hasNoRecord, ...rest } = process.value;
+  const description = 'accepts connections, but has no process in its unit';
+  return { ...process, value: { ...rest, state: 'running', finishedAt: null, description } };
+}
+
 export type ServiceObserverDeps = Pick<OpenDeps, 'hosts' | 'profile' | 'now'>;
 
 /**
@@ -84,7 +92,8 @@ export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserv
         : 'Medic has no access to the host',
     });
     return probed.map((node): ServiceNode => {
-      const process = (isDue ? undefined : latest.get(node.name)?.process) ?? getStatus(node.name);
+      const process =
+        (isDue ? undefined : latest.get(node.name)?.process) ?? withPortEvidence(getStatus(node.name), node.connection);
       const history = countRestarts(restarts.get(node.name) ?? NO_RESTARTS, process, { nowMs: now(), stableMs });
       const observed = { ...node, process, recentRestarts: process.known ? history.recent : 0 };
       restarts.set(node.name, history);

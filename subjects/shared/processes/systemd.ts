@@ -66,7 +66,7 @@ export function createSystemdRunner(programs: readonly string[], options: System
 
 function buildDetailedCommand(service: Service): string {
   const { name } = service;
-  const instances = name.includes('@') ? '' : ` '${name}@*.service'`;
+  const instances = name.includes('@') ? '' : ` '${name}?*.service'`;
   const properties = [...PROPERTIES, ...FAILED_START_PROPERTIES, ...DETAIL_PROPERTIES];
   const show = `TZ=UTC systemctl${getUserFlag(service)} show --all ${name}${instances} -p ${properties.join()}`;
   return [...listDetailCommands(service), show].join('; ');

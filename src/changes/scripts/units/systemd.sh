@@ -43,11 +43,6 @@ is_crash_looping() {
   [ -n "$member" ] && ((${restarts:-0} > 1 && ${age:-0} < 5))
 }
 
-# The unit of a SysV script stays active after its daemon has died, and `systemctl start` then does nothing.
-has_lost_daemon() {
-  [[ -n $member && $(property SubState) == exited && $(property Type) == forking ]]
-}
-
 # Prints `running`, `failing` or `stopped`.
 status() {
   case $(property ActiveState) in
@@ -68,7 +63,7 @@ status() {
       ;;
     *) return 1 ;;
   esac
-  if is_crash_looping || has_lost_daemon; then
+  if is_crash_looping; then
     echo failing
   else
     echo running
@@ -97,7 +92,7 @@ start_unit() {
   fi
   prepare_unit || return
   # If the unit is waiting for an automatic restart, `systemctl start` would wait too.
-  if { [ "$(property SubState)" = auto-restart ] || has_lost_daemon; } && control restart "$short"; then
+  if [ "$(property SubState)" = auto-restart ] && control restart "$short"; then
     return 0
   fi
   control start "$short"

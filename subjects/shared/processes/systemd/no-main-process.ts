@@ -33,8 +33,12 @@ export function getActiveStatus(unit: Properties, { processes }: UnitDetails): R
 }
 
 /** Returns `null` unless an inactive unit waits for a socket, a timer or a path to start it. */
-export function getIdleStatus(unit: Properties, { triggers }: UnitDetails): ProcessStatus | null {
-  const trigger = listNames(unit, 'TriggeredBy').find((one) => triggers.includes(one));
+export function getIdleStatus(unit: Properties, { triggers, lastJob }: UnitDetails): ProcessStatus | null {
+  // The next connection starts a service again, but a timer or a path may leave one that was cut short down for days.
+  const wasCutShort = lastJob?.isStop || Number(unit.get('ExecMainCode')) > 1;
+  const trigger = listNames(unit, 'TriggeredBy').find(
+    (one) => triggers.includes(one) && (one.endsWith('.socket') || !wasCutShort),
+  );
   return trigger ? { ...buildUpStatus(unit), isIdle: true, description: `is idle until ${trigger} starts it` } : null;
 }
 

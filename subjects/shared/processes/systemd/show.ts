@@ -58,13 +58,20 @@ function getInstanceStatus(
   const facts = { ...host, lastJob: null };
   const getStatus = (unit: Properties) =>
     unit.get('ActiveState') === 'inactive' ? getEndedStatus(unit, facts) : buildStatus(unit, facts);
-  const instances = units
-    .filter((unit) => parts.includes(unit.get('Id') ?? ''))
-    .map((unit) => ({ name: getName(unit), status: getStatus(unit) }))
+  // Other programs can be part of a unit too, as fail2ban is of a firewall's. They do not do its work.
+  const instances = parts
+    .filter((id) => id.startsWith(getName(wrapper)) && id.endsWith('.service'))
+    .map((id) => {
+      const unit = units.find((one) => one.get('Id') === id);
+      return {
+        name: id.replace(/\.service$/, ''),
+        status: unit ? getStatus(unit) : failure('its status was not read'),
+      };
+    })
     .sort((a, b) => a.name.localeCompare(b.name));
   const worst =
     instances.find(({ status }) => status.ok && status.value.state !== 'running') ??
-    instances.find(({ status }) => status.ok) ??
+    instances.find(({ status }) => !status.ok) ??
     instances[0];
   if (!worst) return null;
   const { name, status } = worst;

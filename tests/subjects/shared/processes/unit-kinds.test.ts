@@ -4,6 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { getValueOrNull } from '../../../../src/domain/monitor/reading.js';
 import { EMPTY_OUTCOME, type Host } from '../../../../src/host/host.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
+import { withPortEvidence } from '../../../../subjects/service/observe/observer.js';
 import { getProcessCondition } from '../../../../subjects/shared/processes/condition.js';
 import { createHostManager } from '../../../../subjects/shared/processes/host-manager.js';
 import { observeProcesses } from '../../../../subjects/shared/processes/observe.js';
@@ -86,6 +87,27 @@ describe('a unit without a main process', () => {
     ['relay@-: killed', 'systemctl start relay@-'],
   ])('%s is started with `%s`', async (title, command) => {
     expect((await observe(title)).manager.commands('n')?.start.command).toBe(command);
+  });
+
+  it('is unknown if one part of a wrapper was not read', async () => {
+    const addPart = (output: string) => output.replace('ConsistsOf=', '$&relay-web.service ');
+    expect((await observe('relay: running', addPart)).status).toBeNull();
+  });
+
+  it.each([
+    ['Finished report', 'Stopped report'],
+    ['ExecMainCode=1', 'ExecMainCode=2'],
+  ])('is down although its timer waits, if %s is %s', async (usual, seen) => {
+    expect((await observe('report: done', (output) => output.replace(usual, seen))).status?.state).toBe('exited');
+  });
+
+  it.each([
+    ['tftpd-hpa: killed', 'open', 'running'],
+    ['tftpd-hpa: killed', 'refused', 'exited'],
+    ['relay@-: killed', 'open', 'exited'],
+  ])('%s, with its port %s, is %s', async (title, kind, state) => {
+    const process = { known: true, value: (await observe(title)).status };
+    expect(withPortEvidence(process, { known: true, value: { kind } })).toMatchObject({ value: { state } });
   });
 
   it('needs no advice from doctor while something waits to start it', () => {
