@@ -1,5 +1,5 @@
 import { formatTarget } from '../diagnosis/cause.js';
-import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
+import { getLeadingHypothesis, getSupportedHypothesis } from '../diagnosis/hypotheses.js';
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
 import { getWorkloadName } from '../dispatch/correlation.js';
 import { CLUSTER, type Instant, msBetween } from '../ids.js';
@@ -116,7 +116,9 @@ export function needsLook(ticket: Ticket, symptom: Violation): boolean {
 
 /** Lists the symptoms that no reasoner has seen, and that follow from none of those that it has seen and still stand. */
 export function listOutlasting(ticket: Ticket): readonly Violation[] {
-  const isSeen = (one: Violation) => isHandled(ticket, one);
+  // A symptom that arrived after the first turn is not marked as handled, but a diagnosis may still name it.
+  const { explains = [] } = getSupportedHypothesis(ticket.hypotheses) ?? {};
+  const isSeen = (one: Violation) => isHandled(ticket, one) || explains.includes(toSymptomId(one));
   const diagnosed = { ...ticket, violations: ticket.violations.filter(isSeen), cleared: [] };
   return ticket.violations.filter(
     (one) => !isSeen(one) && !isOnReplacement(ticket, one) && !isKnownConsequence(diagnosed, one),
