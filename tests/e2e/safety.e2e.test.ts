@@ -114,7 +114,7 @@ describe('the interface for operators and scrapers', () => {
     const rows = (JSON.parse(listed.stdout) as { value: { ticket: string; phase: string }[] }).value;
     expect(rows.map((row) => row.phase).sort()).toEqual(['no-fault', 'resolved', 'resolved']);
     const shown = await medic.runCli('show', '1');
-    expect(shown.stdout).toContain('tikv/1  NO-FAULT');
+    expect(shown.stdout).toContain('tikv/1  LEFT STOPPED');
   }, 60_000);
 
   it('replays a resolved ticket, and keeps its report', async () => {

@@ -22,6 +22,7 @@ import type { Facts, QueryResponse } from '../../../src/subject/candidate.js';
 import { listCandidates } from '../../../src/subject/diagnosis.js';
 import { inferSubjectType } from '../../../subjects/registry.js';
 import { EMPTY_SELF_SCOPE } from '../../support/empty-self-scope.js';
+import { runCli } from '../cli/command-runner.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'implicit-'));
 const [volume, home, configFile] = [join(folder, 'volume'), join(folder, 'home'), join(folder, 'medic.yaml')];
@@ -267,3 +268,18 @@ it('ties a URL or an address to the node that listens there', () => {
     expect(place({ instance: 'app-1:993', env: 'staging' })).toBe('alerts.other app-1@staging');
   });
 });
+
+it('lists the watched files of a host with no service, except the excluded ones', async () => {
+  configure({ hosts: [{ ...DB, excludePaths: ['/etc/gro*'] }] });
+  const { out } = await runCli('service', 'files', 'db-1', '/etc', '--json', '--home', home, '--config', configFile);
+  const paths = JSON.parse(out.join('\n')).value.files.map(({ path }) => path);
+  expect(['/etc/passwd', '/etc/group'].filter((path) => paths.includes(path))).toEqual(['/etc/passwd']);
+});
+
+it("gives an alert that names no host the other hosts' changes", () =>
+  inEstate({}, async (inquiry) => {
+    const { subject, observer } = getSubjectContext(inquiry.subjectContexts, 'alerts.other');
+    const alerts = toAlerts({ alertname: 'PortalFailing' }, 'portal');
+    const call = subject.initialQueries(alerts, await observer.observe('placement')).find(({ api }) => api === 'diff');
+    expect((await inquiry.query('alerts.other', call)).line).toContain('0 on db-1');
+  }));

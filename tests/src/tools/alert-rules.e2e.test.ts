@@ -87,7 +87,7 @@ async function expectInit({ prometheus, alertmanager }: Monitoring) {
   );
   expect((await runCli('init', '--template', 'etcd', '--out', other)).code).toBe(0);
   expect((await runCli('init', '--prometheus', prometheus, '--out', other, '--append')).err.join()).toContain(
-    '7 about hosts',
+    '7 about URLs or hosts',
   );
   expect(await loadMedicConfig(other)).toMatchObject({ subjects: [{ tools }] });
 }
