@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { Context } from '@temporalio/activity';
 import pTimeout from 'p-timeout';
 import { needsOwnTicket } from '../src/domain/dispatch/cause-groups.js';
 import type { Instant } from '../src/domain/ids.js';
@@ -35,8 +34,6 @@ const KEEP_ALIVE_MS = { usual: 60_000, healthy: 300_000 };
 const HEALTHY_AFTER_MS = 10 * 60_000;
 /** Rate limit for routine reports, which neither raise nor clear a violation. All of a worker's services share it. */
 const ROUTINE_REPORTS_PER_SECOND = 2;
-/** With no more services than this, a monitor's first report is never put off. */
-const FEW_SERVICES = 20;
 /** Sampling goes on beside a report that takes longer, so that an outage is still seen while Temporal hangs. */
 const REPORT_WAIT_MS = 3_000;
 
@@ -44,18 +41,19 @@ const REPORT_WAIT_MS = 3_000;
  * Creates a function that sends findings to the dispatcher (the workflow that opens tickets) when they change, and
  * periodically as a keep-alive. The function returns whether it sent a report. A failed report is retried with the next
  * sample.
+ *
+ * @param givenOutMs - When Temporal gave out the monitor's activity. Without one, the findings stay on this worker.
  */
 export function createReporter(
   { dispatcher, now, warn, subjectContexts, onFindings }: ReporterDeps,
   service: SubjectContext['subject'],
   memory: ReportMemory,
+  givenOutMs: number | undefined,
 ) {
   const subject = service.name;
   const checks = service.checks.map(({ name }) => name);
   const watch = randomUUID();
-  const givenOutMs = Context.current().info.currentAttemptScheduledTimestampMs;
   const routineGapMs = (1_000 * (subjectContexts.size - 1)) / ROUTINE_REPORTS_PER_SECOND;
-  const firstDueMs = now() + chooseFirstDelayMs(subjectContexts.size, watch);
   let seq = 0;
   let last = { active: '', progress: '', atMs: Number.NEGATIVE_INFINITY };
   let isSending = false;
@@ -63,8 +61,6 @@ export function createReporter(
   async function send(findings: WatchFindings, at: Instant, state: unknown): Promise<boolean> {
     const summary = summariseFindings(findings);
     const cleared = listCleared(memory, findings);
-    const hasNews = findings.active.length + findings.suspect.length + cleared.length > 0;
-    if (seq === 0 && !hasNews && now() < firstDueMs) return false;
     if (findings.active.length > 0) memory.activeAtMs = now();
     const isHealthy = memory.activeAtMs === undefined || now() - memory.activeAtMs >= HEALTHY_AFTER_MS;
     const keepAliveMs = isHealthy ? KEEP_ALIVE_MS.healthy : KEEP_ALIVE_MS.usual;
@@ -104,19 +100,9 @@ export function createReporter(
       warn('the nodes of the failing checks are unknown', { subject, error: String(error) });
     }
     onFindings?.(subject, findings, checks);
-    return !isSending && pTimeout(send(findings, at, state), { milliseconds: REPORT_WAIT_MS, fallback: () => true });
+    if (givenOutMs === undefined || isSending) return false;
+    return pTimeout(send(findings, at, state), { milliseconds: REPORT_WAIT_MS, fallback: () => true });
   };
-}
-
-/**
- * After a start or a takeover, Temporal has hundreds of monitors to start. The first reports that say only "healthy" would
- * double its work, so they follow later, spread over up to a minute. That also spreads the keep-alives after them.
- *
- * @param watch - A random UUID.
- */
-function chooseFirstDelayMs(services: number, watch: string): number {
-  const spreadMs = Math.min(KEEP_ALIVE_MS.usual, (1_000 * (services - FEW_SERVICES)) / ROUTINE_REPORTS_PER_SECOND);
-  return Math.max(0, spreadMs) * (0.5 + Number.parseInt(watch.slice(0, 2), 16) / 256);
 }
 
 /** Adds what the gate needs to group tickets, so that a new ticket does not have to read the service first. */

@@ -47,7 +47,7 @@ import { cacheBriefly } from '../../src/util/cache-briefly.js';
 import { MEDIC } from '../../src/util/command-name.js';
 import { quoteIfNeeded } from '../../src/util/quote.js';
 import { inferSubjectType } from '../../subjects/registry.js';
-import type { MainActivities, QuestionActivities, WatchActivities } from '../../workflows/activity-contract.js';
+import type { MainActivities, QuestionActivities } from '../../workflows/activity-contract.js';
 import type { DispatcherPort, GatePort } from '../../workflows/contract.js';
 import { examineInThread } from '../agents/examine-in-thread.js';
 import { fetchHistoryText } from '../client/history.js';
@@ -354,7 +354,7 @@ export function createWatchQueueActivities(
   deps: ActivityDeps,
   latest: { readonly coverage: Map<string, Coverage>; readonly sampledMs: Map<string, number> },
   pacing: Pick<WatchDeps, 'heartbeatMs' | 'pacer'>,
-): WatchActivities {
+) {
   const { subjectContexts, dispatcher, share, health, metrics, log, readAhead, now } = deps;
   const queryDeps = { ...buildSharedDeps(deps).queryDeps, readAhead };
   return createWatchActivities({

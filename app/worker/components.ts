@@ -17,7 +17,7 @@ import { createOutbox } from '../client/outbox.js';
 import { createConfigReloader } from '../config/config-reloader.js';
 import { createHealthLog } from '../health/health-log.js';
 import { findPlacedNode } from '../health/node-places.js';
-import type { ActivityDeps } from './activities.js';
+import { type ActivityDeps, createWatchQueueActivities } from './activities.js';
 import { openAgentReasoners } from './agent-reasoners.js';
 import { openDeadline } from './deadline/open.js';
 import { openInventoryWatch } from './inventory-watch.js';
@@ -130,7 +130,6 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
   const safety = sharedFiles?.guard;
   const fileChecks = [inventory.check, ...(sharedFiles?.checks ?? [])];
   const monitoring = createMonitoring(runtime, { subjectContexts, outbox, fleet, health, isWatching, fileChecks });
-  const claim = createClaims({ ...fleet, client, taskQueue: settings.taskQueue, subjects, isWatching, warn, now });
   const getOwnerQueue = (subject: string) => (fleet.isShared ? owners.getQueues(subject).main : undefined);
   const settingsTracker = createSettingsTracker({
     subjectContexts,
@@ -192,11 +191,16 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     log,
     now,
   };
+  const { heartbeatMs } = fleet;
+  const { standIns, ...watchActivities } = createWatchQueueActivities(activityDeps, monitoring, { heartbeatMs, pacer });
+  const { taskQueue } = settings;
+  const claim = createClaims({ ...fleet, client, taskQueue, subjects, isWatching, standIns, warn, now });
   return {
     subjects,
     graphs,
     hostIndexes: contexts.hostIndexes,
     activityDeps,
+    watchActivities,
     gate,
     monitoring,
     fleet,
@@ -204,7 +208,7 @@ export async function openComponents(runtime: WorkerRuntime, stopped: AbortSigna
     inventory,
     sharedFiles,
     /** Announces this worker, and keeps the monitors of its services running, until `signal` aborts. */
-    own: (signal: AbortSignal) => owners.run(signal, () => void claim()),
+    own: (signal: AbortSignal) => owners.run(signal, () => void claim(signal)),
     closeSubjectContexts: contexts.close,
   };
 }

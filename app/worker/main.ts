@@ -38,6 +38,7 @@ const server = await startHealthServer(runtime, components);
 
 // The other workers take over as soon as the monitors have stopped, while this one lets its last activities finish.
 const unwatched = new AbortController();
+setMaxListeners(0, unwatched.signal);
 const running = Promise.all([
   workers.main.run(),
   workers.own?.run(),

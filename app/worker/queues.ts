@@ -5,7 +5,7 @@ import { getTaskQueues } from '../../workflows/contract.js';
 import { createPayloadCodec } from '../client/payload-codec.js';
 import { openKeyring } from '../client/payload-keys.js';
 import { getTemporalProxy, getTemporalSecurity } from '../client/temporal-env.js';
-import { createMainActivities, createWatchQueueActivities } from './activities.js';
+import { createMainActivities } from './activities.js';
 import type { Components } from './components.js';
 import { guardWorker, readHistoriesFrom } from './guarded-worker.js';
 import { createNarrativeSink } from './narrative-sink.js';
@@ -55,12 +55,12 @@ export async function connectQueues({ settings, client, secrets, log }: WorkerRu
 }
 
 /** Creates the activities of the main queue and of this worker's own, and `watch`, which has a third queue. */
-export function createActivities({ pacer }: WorkerRuntime, { activityDeps, monitoring, fleet, tenures }: Components) {
-  const { owners, relay, isShared, heartbeatMs } = fleet;
+export function createActivities({ activityDeps, watchActivities, fleet, tenures }: Components) {
+  const { owners, relay, isShared } = fleet;
   const all = { ...createMainActivities(activityDeps), ...relay.activities };
   return {
     main: isShared ? redirectToOwners(all, { owners, tenures, subjectContexts: activityDeps.subjectContexts }) : all,
-    watch: createWatchQueueActivities(activityDeps, monitoring, { heartbeatMs, pacer }),
+    watch: watchActivities,
   };
 }
 
@@ -71,7 +71,7 @@ export function createActivities({ pacer }: WorkerRuntime, { activityDeps, monit
 export async function createWorkers(runtime: WorkerRuntime, components: Components, queues: QueueConnection) {
   const { subjects, fleet } = components;
   const { common } = queues;
-  const activities = createActivities(runtime, components);
+  const activities = createActivities(components);
   const own = fleet.owners.getQueues();
   return {
     main: await createMainWorker(runtime, components, queues, activities.main),

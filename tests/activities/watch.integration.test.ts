@@ -147,20 +147,35 @@ describe('the watch activity', () => {
     );
   });
 
-  it('puts off the first report of a healthy service in a large fleet, by 30 to 90 s', async () => {
-    const lamp: Lamp = { on: true, serial: 's' };
-    const context = createLampContext(lamp, '/nowhere');
-    const subjectContexts = new Map(['lamp', ...Array(999).keys()].map((name) => [String(name), context]));
-    await watching(
-      lamp,
-      async (reports, dispatcher) => {
-        await moreSamples(dispatcher);
-        expect(reports).toEqual([]);
-        dispatcher.aheadMs = 90_000;
-        await report(reports, 'the first report', (r) => r.judged.length === 1);
+  it('tells only the deadline of what a stand-in finds, until the monitor arrives and reports it', async () => {
+    const [reports, found, tenures] = [[], [], { open: 0 }];
+    const { watch, standIns } = createWatchActivities({
+      subjectContexts: createSubjectContexts({ on: false, serial: 's' }),
+      dispatcher: { report: async (one) => void reports.push(one) } as unknown as DispatcherPort,
+      now: Date.now,
+      share: {
+        findOtherQueue: () => undefined,
+        async begin() {
+          tenures.open += 1;
+          return { isOver: () => false, end: async () => void tenures.open-- };
+        },
       },
-      { subjectContexts },
-    );
+      onFindings: (_, { active }) => found.push(...active),
+      onSample() {},
+      warn() {},
+    });
+    const { failed, ended } = standIns.start('lamp', new AbortController().signal);
+    await failed;
+    await until('the violation', () => found[0]);
+    expect(reports).toEqual([]);
+
+    const env = new MockActivityEnvironment();
+    const running = env.run(() => watch({ subject: 'lamp' })).catch((error: Error) => error.name);
+    await ended;
+    await report(reports, 'the violation', (r) => r.active.length === 1);
+    await until("the stand-in's end", () => tenures.open === 1 || undefined);
+    env.cancel('CANCELLED');
+    expect([await running, tenures.open, standIns.has('lamp')]).toEqual(['CancelledFailure', 0, false]);
   });
 
   it('passes the monitor on once its service has another owner, after it has ended its own part', async () => {

@@ -60,7 +60,7 @@ export async function startWorker(options: WorkerOptions): Promise<Worker> {
   const components = await openComponents(runtime, stopped.signal, options.createSubstitutes(stopped.signal));
   const { activityDeps, monitoring, fleet } = components;
   const intake = await startIntakeServer(runtime, components);
-  const { main, watch } = createActivities(runtime, components);
+  const { main, watch } = createActivities(components);
   const own = fleet.owners.getQueues();
   const onActivityError = (error: unknown) =>
     (error as { type?: string }).type === NOT_OWNER || log(`an activity failed: ${error}`);

@@ -1,5 +1,7 @@
 import type { Client } from '@temporalio/client';
 import pLimit from 'p-limit';
+import pTimeout from 'p-timeout';
+import type { StandIns } from '../../../activities/stand-ins.js';
 import {
   getMonitorId,
   getTaskQueues,
@@ -17,7 +19,9 @@ export interface ClaimOptions {
   readonly subjects: readonly string[];
   readonly heartbeatMs: number;
   readonly owners: Pick<Owners, 'all' | 'peers' | 'name' | 'term' | 'isOwn' | 'getQueues'>;
+  /** True while a monitor or a stand-in samples the service on this worker. */
   readonly isWatching: (subject: string) => boolean;
+  readonly standIns: Pick<StandIns, 'start' | 'has'>;
   readonly warn: (message: string) => void;
   readonly now: () => number;
 }
@@ -31,16 +35,24 @@ const PATIENCE_MS = { first: 20_000, most: 5 * 60_000 };
  * Creates a function that starts the monitors of this worker's services on its own task queue, in place of any that are
  * there. It leaves a live worker time to hand a service over, because that worker first stores what it knows.
  */
-export function createClaims(options: ClaimOptions): () => Promise<void> {
-  const { client, taskQueue, subjects, heartbeatMs, owners, isWatching, warn, now } = options;
+export function createClaims(options: ClaimOptions): (signal: AbortSignal) => Promise<void> {
+  const { client, taskQueue, subjects, heartbeatMs, owners, isWatching, standIns, warn, now } = options;
+  const hasMonitor = (subject: string) => isWatching(subject) && !standIns.has(subject);
+  const report = (error: unknown) => warn(`failed to start a monitor, which will be tried again: ${error}`);
+  const [limit, inTurn] = [pLimit(MAX_CONCURRENT_STARTS), pLimit(1)];
+  /** The services of a lost worker that wait for their turn. */
+  const queued = new Set<string>();
   /** Who was last known to have each service. */
   let holders: Map<string, string> | undefined;
   let { term } = owners;
   let awaited = new Map<string, number>();
   let [arrivedAtMs, patienceMs, isClaiming] = [0, PATIENCE_MS.first, false];
 
+  const isLive = (holder?: string) => holder === owners.name || owners.peers.some(({ name }) => name === holder);
+  const isOfLostWorker = (subject: string) => Boolean(holders?.get(subject)) && !isLive(holders?.get(subject));
+
   async function claim(subject: string): Promise<void> {
-    if (!owners.isOwn(subject) || isWatching(subject)) return;
+    if (!owners.isOwn(subject) || hasMonitor(subject)) return;
     const input: MonitorInput = { subject, watchQueue: owners.getQueues().watch, heartbeatMs };
     await client.workflow.start(WORKFLOWS.patrol, {
       workflowId: getMonitorId(subject),
@@ -51,6 +63,24 @@ export function createClaims(options: ClaimOptions): () => Promise<void> {
     });
     holders?.set(subject, owners.name);
     awaited.set(subject, now());
+  }
+
+  /**
+   * Samples a lost worker's service at once. Temporal then moves the monitors one at a time, which leaves it free for
+   * tickets and heartbeats. A service whose check fails does not wait for its turn.
+   */
+  async function takeOver(subject: string, signal: AbortSignal): Promise<void> {
+    const { failed, ended } = standIns.start(subject, signal);
+    queued.add(subject);
+    const turn = new Promise<void>((begin) =>
+      inTurn(() => {
+        begin();
+        return pTimeout(ended, { milliseconds: PATIENCE_MS.first, message: false });
+      }),
+    );
+    await Promise.race([turn, failed]);
+    await limit(claim, subject).catch(report);
+    queued.delete(subject);
   }
 
   async function readHolders(): Promise<Map<string, string>> {
@@ -64,24 +94,24 @@ export function createClaims(options: ClaimOptions): () => Promise<void> {
     if (term !== owners.term) [term, holders] = [owners.term, undefined];
     const known = holders ?? (await readHolders());
     holders = known;
-    const live = new Set([owners.name, ...owners.peers.map(({ name }) => name)]);
-    const missing = subjects.filter((subject) => owners.isOwn(subject) && !isWatching(subject));
-    if ([...awaited.keys()].some(isWatching)) arrivedAtMs = now();
+    const missing = subjects.filter((subject) => owners.isOwn(subject) && !hasMonitor(subject));
+    if ([...awaited.keys()].some(hasMonitor)) arrivedAtMs = now();
     awaited = new Map(missing.map((subject) => [subject, awaited.get(subject) ?? now()]));
     for (const subject of subjects) if (!awaited.has(subject)) known.set(subject, owners.all.get(subject) ?? '');
-    const late = missing.filter((subject) => now() - Math.max(arrivedAtMs, awaited.get(subject) ?? 0) >= patienceMs);
+    const open = missing.filter((subject) => !queued.has(subject));
+    const late = open.filter((subject) => now() - Math.max(arrivedAtMs, awaited.get(subject) ?? 0) >= patienceMs);
     if (late.length > 0) patienceMs = Math.min(PATIENCE_MS.most, 2 * patienceMs);
     if (missing.length === 0) patienceMs = PATIENCE_MS.first;
-    return [...new Set([...missing.filter((subject) => !live.has(known.get(subject) ?? '')), ...late])];
+    return [...new Set([...open.filter((subject) => !isLive(known.get(subject))), ...late])];
   }
 
-  return async () => {
+  return async (signal) => {
     if (isClaiming) return;
     isClaiming = true;
-    const limit = pLimit(MAX_CONCURRENT_STARTS);
-    const report = (error: unknown) => warn(`failed to start a monitor, which will be tried again: ${error}`);
     const due = (await listDue().catch(report)) ?? [];
-    const results = await Promise.allSettled(due.map((subject) => limit(claim, subject)));
+    const [lost, others] = [due.filter(isOfLostWorker), due.filter((subject) => !isOfLostWorker(subject))];
+    for (const subject of lost) void takeOver(subject, signal);
+    const results = await Promise.allSettled(others.map((subject) => limit(claim, subject)));
     isClaiming = false;
     const failed = results.find((result) => result.status === 'rejected');
     if (failed) report(failed.reason);
