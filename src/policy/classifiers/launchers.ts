@@ -4,13 +4,16 @@ import { isLiteral, quote } from '../shell/words.js';
 import { getProgramName } from '../shell/wrappers.js';
 
 /*
- * Programs that start a command as another user, under a lock or in a unit. Their effect is always unknown, so they are
- * not among the parser's wrappers, and a playbook may use them freely. A free-form step must not hide harm behind them.
+ * Programs that start a command as another user, under a lock, in a unit or in another namespace. Their effect is always
+ * unknown, so they are not among the parser's wrappers, and a playbook may use them freely. A free-form step must not
+ * hide harm behind them.
  */
 
 interface Launcher extends OptionSpec {
   /** The number of its own operands, which come before the command. */
   readonly skip?: number;
+  /** Without a command, it opens a shell that reads commands from standard input. */
+  readonly opensShell?: true;
 }
 
 /** The command line that is started, or `null` if that cannot be told. */
@@ -26,6 +29,19 @@ const LAUNCHERS: Readonly<Record<string, Launcher>> = {
   setpriv: {
     longs: split('init-groups clear-groups keep-groups reset-env no-new-privs'),
     longValued: split('reuid regid groups inh-caps ambient-caps bounding-set'),
+  },
+  chroot: { longs: ['skip-chdir'], longValued: split('userspec groups'), skip: 1, opensShell: true },
+  nsenter: {
+    flags: 'amuinpCUF',
+    valued: 'tSG',
+    longs: split('all mount uts ipc net pid cgroup user no-fork'),
+    longValued: split('target setuid setgid'),
+    opensShell: true,
+  },
+  unshare: {
+    flags: 'muinpCUfr',
+    longs: split('mount uts ipc net pid cgroup user fork map-root-user mount-proc'),
+    opensShell: true,
   },
   flock: {
     flags: 'sxeunoF',
@@ -50,7 +66,7 @@ export function findLaunchedCommand(words: readonly Word[]): Launched | undefine
   const launcher = Object.hasOwn(LAUNCHERS, program) ? LAUNCHERS[program] : undefined;
   if (!launcher) return undefined;
   const command = readOptions(args, launcher)?.operands.slice(launcher.skip);
-  if (!command) return null;
+  if (!command || (launcher.opensShell && command.length === 0)) return null;
   // `flock` also takes a script.
   const [first, script] = command;
   if (!/^(-c|--command)$/.test(first?.text ?? '')) return toLine(command);

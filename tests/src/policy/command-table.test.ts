@@ -271,6 +271,9 @@ describe.each([
   'flock -n /run/a.lock %s',
   'flock /run/a.lock -c "%s"',
   'systemd-run --uid=postgres --wait %s',
+  'chroot --userspec=postgres /jail %s',
+  'nsenter -t 4711 -m -n -- %s',
+  'unshare --mount %s',
 ])('a command started by %s', (launcher) => {
   const judgeLaunched = (command: string) => judge(launcher.replace('%s', command));
 
@@ -291,7 +294,9 @@ it.each([
   'gosu shop rm /srv/shop/uploads/*.jpg',
 ])('refuses harm behind a change of user: %s', (command) => expect(judge(command)).toBe('forbidden'));
 
-it.each(["su - postgres <<< 'dropdb shop'", 'su -s /usr/bin/perl -c unlink a', 'su postgres -- -c dropdb'])(
-  'refuses a change of user that hides its command: %s',
-  (command) => expect(judge(command)).toBe('forbidden'),
-);
+it.each([
+  "su - postgres <<< 'dropdb shop'",
+  'su -s /usr/bin/perl -c unlink a',
+  'su postgres -- -c dropdb',
+  "echo 'dropdb shop' | chroot /jail",
+])('refuses a change of user that hides its command: %s', (command) => expect(judge(command)).toBe('forbidden'));
