@@ -13,6 +13,7 @@ const PRIVATE_ENTRIES = new Set([
   ...['tickets', 'ratings', 'questions', 'evidence', 'journal', 'knowledge', 'playbooks', 'spending', 'cache', 'logs'],
   ...['snapshots', 'subjects', 'settings', 'alerts', 'firing-alerts.json', 'spool', 'slack', 'web', 'change-log'],
   ...['eval', 'demo', 'matrix', 'chaos', 'lab', 'lists.json', 'worker.json', 'worker-error.json', 'todo'],
+  ...['assistant-queries', 'outage-pages', 'conflicts', 'safety', 'health', 'workers', 'learned'],
 ]);
 
 /**
