@@ -1,6 +1,6 @@
 import { getDifferenceKey } from '../../domain/drift/comparison.js';
 import { describeLines } from '../snapshot/path-facts.js';
-import { parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
+import { indexFacts, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
 import type { Baseline } from '../snapshot/store.js';
 
 type Identity = Snapshot['identity'];
@@ -59,7 +59,7 @@ function translateSnapshot(snapshot: Snapshot, translate: (text: string) => stri
   const { dependencies } = snapshot;
   return {
     ...snapshot,
-    facts: Object.fromEntries(facts),
+    facts: indexFacts(facts),
     lines,
     inodes: mapKeys(snapshot.inodes),
     listings: mapKeys(snapshot.listings),

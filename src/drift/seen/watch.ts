@@ -4,7 +4,7 @@ import type { LogSeen } from '../../evidence/seen-changes.js';
 import type { Host } from '../../host/host.js';
 import type { NodeDescription } from '../../subject/members.js';
 import type { CollectDeps, Collection } from '../snapshot/collect.js';
-import { getFact, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
+import { getFact, indexFacts, parseFactKey, type Snapshot } from '../snapshot/snapshot.js';
 import { advanceBaseline, openBaselineStore, openLastSeenStore } from '../snapshot/store.js';
 import { alignMasks } from '../snapshot/stored-masks.js';
 import { listNodeChanges } from './node-changes.js';
@@ -60,7 +60,7 @@ function merge(before: Snapshot, now: Snapshot): Snapshot {
     ...now,
     process: now.process.startedAtMs === null ? { ...before.process, state: now.process.state } : now.process,
     container: now.container ?? before.container,
-    facts: { ...Object.fromEntries(unread), ...now.facts },
+    facts: indexFacts([...unread, ...Object.entries(now.facts)]),
     lines: { ...Object.fromEntries(lines), ...now.lines },
     inodes: { ...Object.fromEntries(inodes), ...now.inodes },
     listings: { ...before.listings, ...now.listings },

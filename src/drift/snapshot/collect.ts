@@ -27,7 +27,7 @@ import { listOwnProcesses } from './process-table.js';
 import type { Records } from './records.js';
 import type { ScriptResult } from './run-script.js';
 import { redactValue } from './secrets.js';
-import type { Snapshot } from './snapshot.js';
+import { indexFacts, type Snapshot } from './snapshot.js';
 import { withholdClosedFiles } from './stored-masks.js';
 
 const MAX_SETTINGS = 2_000;
@@ -179,13 +179,6 @@ export function describeIdentity({ name, host, runner, addresses }: NodeDescript
   return { name, host, ...(runner.kind === 'unknown' ? {} : { runner: runner.name }), ...Object.fromEntries(parts) };
 }
 
-/** With hundreds of keys, `Object.fromEntries` takes quadratic time. An object without a prototype starts as a hash table. */
-function indexFacts(facts: readonly Fact[]): Snapshot['facts'] {
-  const byKey = Object.create(null);
-  for (const [kind, name, value] of facts) byKey[getDifferenceKey({ kind, name })] = value;
-  return Object.setPrototypeOf(byKey, Object.prototype);
-}
-
 function buildSnapshot(
   node: NodeDescription,
   {
@@ -257,7 +250,7 @@ function buildSnapshot(
       addresses,
     },
     logFiles: records.names('log'),
-    facts: indexFacts(facts),
+    facts: indexFacts(facts.map(([kind, name, value]) => [getDifferenceKey({ kind, name }), value])),
     lines: { ...contents.lines, ...definition?.lines },
     ...(definition && { container: definition.container }),
     inodes,

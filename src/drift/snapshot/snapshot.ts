@@ -119,3 +119,15 @@ export function isChangedSinceStart({ dependencies, inodes, process }: Snapshot,
   const changedAtMs = inodes[path]?.changedAtMs ?? 0;
   return dependencies.startFiles.includes(path) && changedAtMs > (process.startedAtMs ?? Number.POSITIVE_INFINITY);
 }
+
+export type FactEntry = readonly [key: string, value: Snapshot['facts'][string]];
+
+/**
+ * Use this to build or copy a snapshot's facts. With hundreds of keys, `Object.fromEntries` and a spread take quadratic
+ * time and memory. An object without a prototype starts as a hash table.
+ */
+export function indexFacts(entries: readonly FactEntry[]): Record<string, FactEntry[1]> {
+  const byKey = Object.create(null);
+  for (const [key, value] of entries) byKey[key] = value;
+  return Object.setPrototypeOf(byKey, Object.prototype);
+}

@@ -4,7 +4,7 @@ import type { Instant, Target } from '../../domain/ids.js';
 import type { ObjectStore } from '../../evidence/object-store.js';
 import type { Host } from '../../host/host.js';
 import type { NodeDescription } from '../../subject/members.js';
-import { isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
+import { indexFacts, isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
 import { redactStored } from './stored-masks.js';
 
 export interface Baseline {
@@ -111,7 +111,8 @@ export function advanceBaseline(baseline: Baseline | null, snapshot: Snapshot): 
 
 /** A startup file that changed after the start keeps its old version: the new one is not known to work. */
 function keepProvenFiles(snapshot: Snapshot, earlier: Snapshot): Snapshot {
-  const [facts, lines, inodes] = [{ ...snapshot.facts }, { ...snapshot.lines }, { ...snapshot.inodes }];
+  const facts = indexFacts(Object.entries(snapshot.facts));
+  const [lines, inodes] = [{ ...snapshot.lines }, { ...snapshot.inodes }];
   for (const name of snapshot.dependencies.startFiles.filter((path) => isChangedSinceStart(snapshot, path))) {
     const [inode, text] = [earlier.inodes[name], earlier.lines[name]];
     if (!inode) continue;

@@ -5,7 +5,7 @@ import type { Host } from '../../host/host.js';
 import { findAudience, followLinks, isOpenToEveryone } from './file-access.js';
 import { describeLines, describeSecretFile, SECRET_FILE } from './path-facts.js';
 import { getDigest, isRedactionOf, joinLines, redactLines, redactValue, withDigest, withoutDigest } from './secrets.js';
-import { parseFactKey, type Snapshot } from './snapshot.js';
+import { type FactEntry, indexFacts, parseFactKey, type Snapshot } from './snapshot.js';
 
 /*
  * A stored snapshot was masked with the rules and the known secrets of its time. It may therefore hold a secret in
@@ -16,7 +16,7 @@ const hasRedactedValue = (key: string): boolean => ['unit', 'setting'].includes(
 
 /** Applies today's redaction rules to a stored snapshot. */
 export function redactStored(snapshot: Snapshot, host?: Host): Snapshot {
-  const facts = Object.entries(snapshot.facts).map(([key, value]) => {
+  const facts = Object.entries(snapshot.facts).map(([key, value]): FactEntry => {
     const { kind, name } = parseFactKey(key);
     if (value === 'present') return [getDifferenceKey({ kind, name: redact(name, { known: [] }).text }), value];
     return [key, value !== null && hasRedactedValue(key) ? redactValue(name, value, []) : value];
@@ -30,7 +30,7 @@ export function redactStored(snapshot: Snapshot, host?: Host): Snapshot {
       snapshot.container?.files.includes(path) ? undefined : file,
     );
   };
-  return withholdClosedFiles(mapFiles({ ...snapshot, facts: Object.fromEntries(facts) }, redactFile), host);
+  return withholdClosedFiles(mapFiles({ ...snapshot, facts: indexFacts(facts) }, redactFile), host);
 }
 
 /** If the host has `readAsRoot: false`, drops the text of each file that is not known to be open to every user. */
@@ -58,11 +58,11 @@ function maskContinuations(lines: readonly string[]): readonly string[] {
 
 /** Text that is the same on the host but masked differently in `current` must not count as a difference. */
 export function alignMasks(stored: Snapshot, current: Snapshot): Snapshot {
-  const facts = Object.entries(stored.facts).map(([key, value]) => {
+  const facts = Object.entries(stored.facts).map(([key, value]): FactEntry => {
     const now = current.facts[key];
     return [key, value && now && value !== now && hasRedactedValue(key) && isSameOnHost(value, now) ? now : value];
   });
-  return mapFiles(alignSecretFiles({ ...stored, facts: Object.fromEntries(facts) }, current), (lines, path) =>
+  return mapFiles(alignSecretFiles({ ...stored, facts: indexFacts(facts) }, current), (lines, path) =>
     alignLines(lines, current.lines[path] ?? []),
   );
 }
@@ -72,7 +72,7 @@ const findInode = (snapshot: Snapshot, path: string) =>
 
 /** A new mode, setting or release can make a file secret, or end that. Its size and time then show whether it changed. */
 function alignSecretFiles(stored: Snapshot, current: Snapshot): Snapshot {
-  const [facts, lines] = [{ ...stored.facts }, { ...stored.lines }];
+  const [facts, lines] = [indexFacts(Object.entries(stored.facts)), { ...stored.lines }];
   for (const [key, was] of Object.entries(stored.facts)) {
     const { kind, name } = parseFactKey(key);
     if (!was || (kind !== 'file' && kind !== 'program')) continue;
@@ -114,7 +114,7 @@ function mapFiles(
   snapshot: Snapshot,
   change: (lines: readonly string[], path: string) => readonly string[] | null,
 ): Snapshot {
-  const facts = { ...snapshot.facts };
+  const facts = indexFacts(Object.entries(snapshot.facts));
   const lines: Record<string, readonly string[]> = {};
   for (const [path, before] of Object.entries(snapshot.lines)) {
     const [after, inode] = [change(before, path), findInode(snapshot, path)];
