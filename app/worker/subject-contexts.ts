@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
-import pLimit from 'p-limit';
+import pLimit, { type LimitFunction } from 'p-limit';
 import { listNeighbourData } from '../../activities/host-access.js';
 import { getSubjectContext, type SubjectContext } from '../../activities/subject-context.js';
 import { detectLabType } from '../../chaos/labs.js';
@@ -76,6 +76,8 @@ export interface Opening {
 
 /** Lets the activities that use a replaced context finish. */
 const CLOSE_DELAY_MS = 60_000;
+/** Opening a service takes dozens of reads in a row, and each waits its turn in a busy event loop. */
+const MAX_CONCURRENT_OPENINGS = 8;
 
 type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly env: Env;
@@ -317,7 +319,14 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     add(context);
 
   const replaced = new Set<Promise<unknown>>();
-  const inTurn = pLimit(1);
+  const lanes = new Map<string, LimitFunction>();
+  const limitOpenings = pLimit(MAX_CONCURRENT_OPENINGS);
+  /** A service's contexts replace each other in the order in which they were asked for. */
+  function reopenInTurn(name: string, given: Opening): Promise<void> {
+    const inTurn = lanes.get(name) ?? pLimit(1);
+    lanes.set(name, inTurn);
+    return inTurn(() => limitOpenings(reopen, name, openOwnState(given)));
+  }
   async function reopen(name: string, state: OwnState): Promise<void> {
     const config = settings.subjects.find((one) => one.name === name);
     const before = getSubjectContext(subjectContexts, name);
@@ -333,7 +342,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     subjectContexts,
     hostIndexes,
     graphs: dependencies.graphs,
-    reopen: (name, given) => inTurn(reopen, name, openOwnState(given)),
+    reopen: reopenInTurn,
     followHosts() {
       sight = openSight(settings, env);
       hostIndexes.forget();

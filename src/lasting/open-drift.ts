@@ -13,6 +13,7 @@ import { openKeyedHash } from '../drift/snapshot/keyed-hash.js';
 import { NodeSecrets } from '../drift/snapshot/node-secrets.js';
 import { type BaselineStore, openBaselineStore } from '../drift/snapshot/store.js';
 import type { ObjectStore } from '../evidence/object-store.js';
+import type { Pacer } from '../host/pacer.js';
 import { attach } from '../subject/attach.js';
 import type { NodeDescription } from '../subject/members.js';
 import type { OpenDeps, OpenSubject, SubjectStateStore } from '../subject/type.js';
@@ -25,10 +26,12 @@ import { findValidator } from './validator.js';
 export interface DriftDeps
   extends ServiceNodesDeps,
     Pick<DiffAnswerDeps, 'secrets' | 'sight' | 'lookNextDoor'>,
-    Pick<KeeperDeps, 'limit' | 'areTicketsLate' | 'warn'>,
+    Pick<KeeperDeps, 'limit' | 'warn'>,
     Pick<OpenDeps, 'logSeen' | 'isAlertOpen'>,
     Pick<RestartWatchDeps, 'memory' | 'onWarnings'> {
   readonly objects: ObjectStore;
+  readonly pacer?: Pacer;
+  readonly areTicketsLate?: () => boolean;
   /** Keeps which nodes Medic has seen restart. */
   readonly restartMemory?: SubjectStateStore;
   /** The time between two snapshots of a node, or `off` for none. If omitted, it depends on the number of nodes. */
@@ -81,9 +84,12 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
     store,
     settleMs,
   };
+  // A snapshot or a pass over a host's files costs as much as dozens of samples.
+  const areSamplesLate = () => (deps.pacer?.getDelayMs('sample') ?? 0) > 0;
   const restarts = new RestartWatch({
     ...deps,
     ...shared,
+    areSamplesLate,
     signal: closing.signal,
     service: subject.name,
     findValidator: (node) => (serviceNodes.last ? findValidator(subject, serviceNodes.last.state, node) : null),
@@ -93,6 +99,7 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const keeper = new SnapshotKeeper({
     ...deps,
     ...shared,
+    isBehind: () => areSamplesLate() || deps.areTicketsLate?.() === true,
     takeSnapshot: (...args) => restarts.takeHealthySnapshot(...args),
     getIntervalMs: (nodes) =>
       typeof interval === 'number' ? interval : Math.max(DEFAULT_INTERVAL_MS, nodes * MIN_SPACING_MS),

@@ -5,6 +5,7 @@ import { getStamp } from '../drift/host-index/files.js';
 import type { HostIndex } from '../drift/host-index/host-index.js';
 import { hasSameStartFiles, toClaim } from '../drift/host-index/node-view.js';
 import { takeSnapshot } from '../drift/snapshot/collect.js';
+import { MAX_YIELD_MS } from '../drift/snapshot/keeper.js';
 import type { Snapshot } from '../drift/snapshot/snapshot.js';
 import type { NodeDescription } from '../subject/members.js';
 import type { SubjectStateStore } from '../subject/type.js';
@@ -23,6 +24,8 @@ export interface RestartWatchDeps extends RestartCheckDeps {
   /** Limits the number of snapshots being taken at the same time, across all services. */
   readonly limit: (task: () => Promise<void>) => Promise<void>;
   readonly getPollMs: (nodes: number) => number;
+  /** While this is true, a look at the files waits. */
+  readonly areSamplesLate?: () => boolean;
   /** Keeps the warnings that were reported, so that a restart of Medic neither repeats nor forgets them. */
   readonly memory?: SubjectStateStore;
   /** Called when the warnings have changed, once every node has been looked at. It is called again if it fails. */
@@ -47,10 +50,11 @@ export class RestartWatch {
   #nodes: readonly NodeDescription[] = [];
   #reported: readonly RestartWarning[] | null = null;
   #round: Promise<void> | null = null;
-  #dueAtMs = 0;
+  #dueAtMs: number;
 
   constructor(deps: RestartWatchDeps) {
     this.#deps = deps;
+    this.#dueAtMs = deps.now();
   }
 
   /** A node that is down is left out, because it has a ticket. */
@@ -59,9 +63,9 @@ export class RestartWatch {
   }
 
   onSample(nodes: readonly NodeDescription[]): void {
-    const { now, getPollMs, warn } = this.#deps;
+    const { now, getPollMs, areSamplesLate, warn } = this.#deps;
     this.#nodes = nodes;
-    if (this.#round || now() < this.#dueAtMs) return;
+    if (this.#round || now() < this.#dueAtMs + (areSamplesLate?.() ? MAX_YIELD_MS : 0)) return;
     this.#round = this.#poll(nodes)
       .catch((error: unknown) => warn(`could not check the startup files: ${String(error)}`))
       .finally(() => {

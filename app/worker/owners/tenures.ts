@@ -161,7 +161,7 @@ export class Tenures implements WatchShare {
     );
   }
 
-  /** Services open one at a time, so this waits for as long as any of them does. After that, `work` goes on by itself. */
+  /** Services open a few at a time, so this waits for as long as any of them does. After that, `work` goes on by itself. */
   #waitForStore(work: Promise<void>): Promise<void> {
     const before = this.#openedCount;
     const fallback = async () => (this.#openedCount > before ? this.#waitForStore(work) : undefined);

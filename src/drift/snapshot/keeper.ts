@@ -14,7 +14,7 @@ export interface KeeperDeps {
   /** Limits the number of snapshots being taken at the same time, across all services. */
   readonly limit: (task: () => Promise<void>) => Promise<void>;
   /** While this is true, snapshots wait, except a node's first after a start. */
-  readonly areTicketsLate?: () => boolean;
+  readonly isBehind?: () => boolean;
   /** While this is true, no snapshot replaces an earlier one that differs from it. It must not throw. */
   readonly isAlertOpen?: () => Promise<boolean>;
   readonly getIntervalMs: (nodes: number) => number;
@@ -54,7 +54,7 @@ class NodeProgress {
 
 const FIRST_RETRY_MS = 5_000;
 const MISSING_AFTER_ATTEMPTS = 3;
-const MAX_YIELD_MS = 15 * 60_000;
+export const MAX_YIELD_MS = 15 * 60_000;
 /** How long a failing node keeps the baselines of the nodes that it depends on, and an alert those of its service. */
 export const MAX_HOLD_MS = 60 * 60_000;
 
@@ -117,7 +117,7 @@ export class SnapshotKeeper {
       if (!progress.isHealthy) continue;
       progress.lastHealthyAtMs = nowMs;
       const dueAtMs = progress.candidate ? progress.settlesAtMs : progress.dueAtMs;
-      const yieldMs = dueAtMs > 0 && this.#deps.areTicketsLate?.() ? MAX_YIELD_MS : 0;
+      const yieldMs = dueAtMs > 0 && this.#deps.isBehind?.() ? MAX_YIELD_MS : 0;
       if (!progress.isBusy && nowMs >= dueAtMs + yieldMs) this.#start(progress);
     }
   }

@@ -24,7 +24,7 @@ function createRig() {
     nowMs: 0,
     taken: 0,
     hostFactsAfterMs: 0,
-    areTicketsLate: false,
+    isBehind: false,
     isAlertOpen: false,
     onHost: buildSnapshot({ files: { '/app.conf': 'first' } }) as Snapshot | null,
     stored: null as Baseline | null,
@@ -53,7 +53,7 @@ function createRig() {
       return rig.onHost;
     },
     limit: (task) => task(),
-    areTicketsLate: () => rig.areTicketsLate,
+    isBehind: () => rig.areTicketsLate,
     isAlertOpen: async () => rig.isAlertOpen,
     getIntervalMs: () => 300_000,
     settleMs: 120_000,
@@ -77,7 +77,7 @@ it('takes the first snapshot at the first healthy sample, and then one in each i
 
 it('postpones all but the first snapshot while tickets are late, though not for ever', async () => {
   const { rig } = createRig();
-  rig.areTicketsLate = true;
+  rig.isBehind = true;
   await rig.pass(1_100);
   expect(rig.taken).toBe(1);
   await rig.pass(200);
