@@ -75,7 +75,7 @@ it('takes the first snapshot at the first healthy sample, and then one in each i
   expect(rig.taken).toBe(3);
 });
 
-it('postpones all but the first snapshot while tickets are late, though not for ever', async () => {
+it('postpones all but the first snapshot while the worker is behind, though not for ever', async () => {
   const { rig } = createRig();
   rig.isBehind = true;
   await rig.pass(1_100);

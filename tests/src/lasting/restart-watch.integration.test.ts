@@ -36,6 +36,7 @@ afterAll(() => {
 
 function createRig(command: string | null, cwd = dir) {
   const rig = { baseline: null as Baseline | null, stored: null as unknown, notices: [] as { over?: true }[] };
+  const load = { areSamplesLate: false };
   const findOperation = () => ({ ok: true, value: { command } as NodeOperation }) as const;
   const outbox = { enqueue: async (notice: { over?: true }) => void rig.notices.push(notice) };
   const host = createLocalHost({ name: 'here', path: process.env.PATH ?? '', cwd });
@@ -45,6 +46,7 @@ function createRig(command: string | null, cwd = dir) {
       service: 'app',
       hosts: new Map([['here', host]]),
       findIndex: () => index,
+      areSamplesLate: () => load.areSamplesLate,
       http: () => Promise.reject(new Error('the node has no API')),
       store: { read: async () => rig.baseline, write: async () => {} },
       memory: { read: async () => rig.stored, write: async (value) => void Object.assign(rig, { stored: value }) },
@@ -54,7 +56,7 @@ function createRig(command: string | null, cwd = dir) {
       ...{ secrets: [], now: Date.now, limit: (task) => task(), getPollMs: () => 0 },
       ...{ signal: new AbortController().signal, warn: (why) => expect(why).toBeUndefined() },
     });
-  return { rig, start, etc };
+  return { rig, start, etc, load };
 }
 
 async function poll(watch: RestartWatch): Promise<readonly RestartWarning[]> {
@@ -84,6 +86,19 @@ it('warns once of an invalid edit, keeps it out of the snapshots, and clears whe
   writeFileSync(file, 'size = 2\n');
   expect(await poll(restarted)).toEqual([]);
   expect(rig.notices.map(({ over }) => over)).toEqual([undefined, true]);
+}, 120_000);
+
+it('puts off its look at the files while samples are late', async () => {
+  writeFileSync(file, 'size = 1\n');
+  const { rig, start, load } = createRig(VALIDATE);
+  const watch = start();
+  const first = await watch.takeHealthySnapshot(node);
+  rig.baseline = first && advanceBaseline(null, first);
+  writeFileSync(file, 'size = 0\n');
+  load.areSamplesLate = true;
+  expect(await poll(watch)).toEqual([]);
+  load.areSamplesLate = false;
+  expect(await poll(watch)).toMatchObject([{ node: 'app-1' }]);
 }, 120_000);
 
 it('validates once after each change on the host, also to a file that nothing ties to the node', async () => {
