@@ -1,6 +1,6 @@
 # Container image for Medic. See deploy/README.md. Build and run it from a checkout:
-#   docker build --file deploy/Dockerfile --tag medic:0.5.0 .
-#   docker run --init --rm --read-only --tmpfs /tmp medic:0.5.0 demo
+#   docker build --file deploy/Dockerfile --tag medic:0.6.0 .
+#   docker run --init --rm --read-only --tmpfs /tmp medic:0.6.0 demo
 ARG BASE_IMAGE=node:24-bookworm-slim
 ARG BUILD_IMAGE=$BASE_IMAGE
 

@@ -126,7 +126,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: medic
-          image: "medic:0.5.0"
+          image: "medic:0.6.0"
           imagePullPolicy: IfNotPresent
           args: [up, --metrics-port, "9464"]
           env:

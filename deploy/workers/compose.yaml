@@ -21,7 +21,7 @@ services:
 
   # Each worker has its own home directory, in the volume that the image declares.
   worker:
-    image: medic:0.5.0
+    image: medic:0.6.0
     init: true
     read_only: true
     tmpfs: [/tmp]

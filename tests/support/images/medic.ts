@@ -6,7 +6,7 @@ import { packageRoot } from '../../../src/util/package-root.js';
 import { type DockerEngine, startDockerEngine } from '../docker/engine.js';
 import { describeNodeImage, downloadsLayer } from './substitutes.js';
 
-export const MEDIC_IMAGE = 'medic:0.5.0';
+export const MEDIC_IMAGE = 'medic:0.6.0';
 
 /** The tar file in which `.ci/run` saves this checkout's image ahead of the tests. It is missing if that build failed. */
 export const PREBUILT_IMAGE = process.env.MEDIC_TEST_IMAGE;
