@@ -72,12 +72,12 @@ export function createClaims(options: ClaimOptions): (signal: AbortSignal) => Pr
   async function takeOver(subject: string, signal: AbortSignal): Promise<void> {
     const { failed, ended } = standIns.start(subject, signal);
     queued.add(subject);
-    const turn = new Promise<void>((begin) =>
-      inTurn(() => {
+    const turn = new Promise<void>((begin) => {
+      void inTurn(() => {
         begin();
         return pTimeout(ended, { milliseconds: PATIENCE_MS.first, message: false });
-      }),
-    );
+      });
+    });
     await Promise.race([turn, failed]);
     await limit(claim, subject).catch(report);
     queued.delete(subject);
