@@ -1,5 +1,4 @@
 import { expect, it } from '@jest/globals';
-import { MockActivityEnvironment } from '@temporalio/testing';
 import { listViolations } from '../../activities/health.js';
 import { createReporter } from '../../activities/watch-reports.js';
 import { correlate } from '../../src/domain/dispatch/correlation.js';
@@ -21,9 +20,7 @@ it.each([
   for (const pd of [pdStore('3', { state: 'Offline' }), after]) {
     const state = { ...withStore(healthy(), 'tikv-2', { pd }), units: [] };
     const findings = { active: listViolations(service, state, AT), suspect: [], judged: ['store-up'] };
-    await new MockActivityEnvironment().run(() =>
-      createReporter(deps, service, { uncleared: new Map() })(findings, AT, state),
-    );
+    await createReporter(deps, service, { uncleared: new Map() }, 0)(findings, AT, state);
   }
   const { clear } = correlate(
     [{ id: ticketId('kv', 1), openedAt: AT, target: 'tikv-2', active: reports[0].active }],

@@ -53,7 +53,7 @@ function createRig() {
       return rig.onHost;
     },
     limit: (task) => task(),
-    isBehind: () => rig.areTicketsLate,
+    isBehind: () => rig.isBehind,
     isAlertOpen: async () => rig.isAlertOpen,
     getIntervalMs: () => 300_000,
     settleMs: 120_000,
