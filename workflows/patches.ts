@@ -97,6 +97,7 @@ const THIRD_BASELINE = [
   'handovers-are-checked',
   'leaves-todos',
   'only-changed-attributes',
+  'removed-causes-stay-removed',
   'retry-interrupts-reasoning',
   'runs-are-short',
   'work-resumes-with-the-store',

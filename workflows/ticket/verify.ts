@@ -244,6 +244,8 @@ async function handleFailedVerification(
       return suspendPreApprovals(run, fresh);
     case 'ineffective':
       return run.transition('ineffective', noHelp);
+    case 'symptom-remains':
+      return hasPatch('removed-causes-stay-removed') ? keepRepair(run, reason) : run.transition('ineffective', noHelp);
     case 'new-failure': {
       const own = investigateNewFailure(run, { fresh, violations, reason });
       // The repair stays. But a service that was never healthy in between may have been broken by it.
@@ -260,6 +262,17 @@ async function handleFailedVerification(
       run.recordRepairFailure(noHelp);
       return run.transition('notBetter', reason);
   }
+}
+
+/** A rollback would bring back what the diagnosis called the fault, so the reasoner or a person has to ask for it. */
+function keepRepair(run: TicketRun, reason: string): void {
+  const kept = 'removed its cause and stays in place, but the symptom remains';
+  updateLastRepair(run, {
+    isKept: true,
+    note: `${kept}. If the diagnosis was wrong: ./medic ticket abort ${run.ticket.id} --undo --reason TEXT`,
+  });
+  run.recordRepairFailure(`the repair ${kept}: ${reason}`);
+  run.transition('notBetter', `the repair ${kept}: ${reason}`);
 }
 
 interface NewFailure {

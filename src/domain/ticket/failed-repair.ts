@@ -21,11 +21,13 @@ export interface RepairFacts {
  * What a failed verification says about the repair:
  * - `harmful`: something new fails, and the repair has nothing to show for it. It is rolled back.
  * - `ineffective`: nothing changed for the better. A plan of typed changes is rolled back.
+ * - `symptom-remains`: typed changes removed their cause, and the same checks fail as before. The repair stays, because
+ *   those checks cannot tell a wrong diagnosis from a repair whose benefit shows elsewhere, such as in another service.
  * - `new-failure`: the cause is gone, and something else fails. The repair stays.
  * - `helped`: the service is not healthy, but has improved or only needs a further step. The repair stays.
  * - `not-better`: there is no sign of improvement, and no reason to roll back.
  */
-export type RepairOutcome = 'harmful' | 'ineffective' | 'new-failure' | 'helped' | 'not-better';
+export type RepairOutcome = 'harmful' | 'ineffective' | 'symptom-remains' | 'new-failure' | 'helped' | 'not-better';
 
 /**
  * Judges a repair whose verification failed. Every sample counts, not only the last: a second fault can hide the
@@ -39,7 +41,8 @@ export function judgeFailedRepair(repair: RepairFacts, samples: readonly Verific
   if (listNewViolations(repair.before, samples).length === 0) {
     const hasCauseReturned = last?.causeGone === 'no' && !last.isProbeClear;
     if (hasHelped && !hasCauseReturned) return 'helped';
-    return repair.isTyped ? 'ineffective' : 'not-better';
+    if (!repair.isTyped) return 'not-better';
+    return last && showsCauseGone(last) ? 'symptom-remains' : 'ineffective';
   }
   if (removed.length === 0) return 'harmful';
   if (repair.isFinal) return 'new-failure';

@@ -110,8 +110,9 @@ describe('a proposal with a free-text cause and a probe', () => {
 
   it.each([
     ['kept', { hasImproved: true }, ['set /a']],
-    ['rolled back', {}, ['set /a', 'restore /a']],
-  ] as const)('is %s if the probe shows no fault but checks still fail, with %j', async (_, progress, expected) => {
+    ['kept', {}, ['set /a']],
+    ['rolled back', { causeGone: 'no' }, ['set /a', 'restore /a']],
+  ] as const)('is %s if checks still fail, with %j', async (_, progress, expected) => {
     const { activities, ran } = createScenario([buildDraft('/a')], { before: 'yes', gone: 'yes' });
     const sample = async () => ({ ...goodSample(), healthy: 'no' as const, ...progress });
     const options = { activities: { ...activities, sample }, input: ticketInput(FAST_VERIFICATION) };
@@ -231,6 +232,20 @@ describe('a plan that leaves the service unhealthy', () => {
     ).toMatch(/<untrusted>.*exit 0: mode retained/);
   });
 
+  it('stays in place if it removed its cause, until a person rolls it back', async () => {
+    const { activities, ran, inputs } = createScenario([buildDraft('/a')], { before: 'yes', gone: 'yes' });
+    activities.sample = async () => ({ ...goodSample(), healthy: 'no' });
+    await withVirtualTicket({ activities, input: input() }, async (ticket) => {
+      await ticket.advance(200_000);
+      expect((await ticket.status()).phase).toBe('escalated');
+      expect(ran).toEqual(['lab$ set /a']);
+      expect(inputs[1]?.proposals).toMatchObject([{ end: 'ran', isKept: true }]);
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong file', undo: true });
+      await ticket.advance(10_000);
+    });
+    expect(ran).toEqual(['lab$ set /a', 'lab$ restore /a']);
+  });
+
   it.each([
     ['keeps its edit if a rollback is futile', { isRollbackFutile: true }, 'kept', ['set /a']],
     ['is otherwise rolled back', {}, 'undone', ['set /a', 'restore /a']],
@@ -243,7 +258,8 @@ describe('a plan that leaves the service unhealthy', () => {
       const change = { change: draft.steps[0].change, before: '', diff: [], site: { host: 'lab' } };
       return { ...judged, proposal: { ...judged.proposal, steps: [{ ...judged.proposal.steps[0], change }] } };
     };
-    activities.sample = async ({ changedPaths }) => ({ ...goodSample(), healthy: 'no', ...(changedPaths && part) });
+    const stuck = { ...goodSample(), healthy: 'no', causeGone: 'unknown' } as const;
+    activities.sample = async ({ changedPaths }) => ({ ...stuck, ...(changedPaths && part) });
     await withVirtualTicket({ activities, input: input() }, async (ticket) => {
       await ticket.advance(200_000);
       expect(listTransitions(await ticket.timeline())).toContain(transition);

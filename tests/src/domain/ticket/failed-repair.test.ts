@@ -58,9 +58,10 @@ describe('a repair whose verification failed', () => {
 
   it.each([
     ['helped', 'the symptom returns for another reason', RESTART, [healthy, failing([SYMPTOM])]],
-    ['ineffective', 'the symptom never changes', EDIT, [failing([SYMPTOM])]],
+    ['ineffective', 'neither the cause nor the symptom changes', EDIT, [failing([SYMPTOM], { causeGone: 'no' })]],
+    ['symptom-remains', 'the cause is gone, and the symptom never changes', EDIT, [failing([SYMPTOM])]],
     [
-      'ineffective',
+      'symptom-remains',
       'the same fault spreads to another check',
       RESTART,
       [failing([SYMPTOM]), failing([SYMPTOM, CRASH], { consequences: [CRASH.fingerprint] })],
