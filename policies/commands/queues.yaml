@@ -7,6 +7,7 @@
     status | cluster_status | ping | version
     list_{queues,unresponsive_queues,connections,channels,consumers,exchanges,bindings} <options> [<name>...]
     list_{vhosts,users,policies,permissions,feature_flags} <options> [<name>...]
+    list_{vhost,user}_limits <options> [--global | --user <name>]
   notRead: stop_app
   routine: |
     start_app | rotate_logs | resume_listeners | set_log_level <id> | sync_queue <options> <name>

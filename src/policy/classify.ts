@@ -25,6 +25,7 @@ import {
   isListedAsRoutine,
   keepShipped,
   type ListedCommand,
+  listRootNames,
   type TableRules,
 } from './commands/listed.js';
 import { describeArgv } from './display.js';
@@ -143,13 +144,14 @@ interface ArgvContext {
 function classifyCommands(commands: readonly FlatArgv[], context: ArgvContext): ClassifiedPart[] {
   const parts: ClassifiedPart[] = [];
   const mayBeRoutine = !commands.some((argv) => isForeignWrapper(argv) || entersDoubtfulFolder(argv));
+  const rootNames = commands.flatMap((argv) => listRootNames(keepShipped(lookUp(argv, context.rules))));
   for (const argv of commands.toReversed()) {
     const started = parts.slice(0, argv.starts ?? 0);
     const onlyReads =
       started.length > 0 &&
       started.every((part) => isQuery(part.class)) &&
       canReadThroughSudo(argv, context.rules.commands);
-    const part = classifyArgvPart(onlyReads ? { ...argv, transparent: true } : argv, context);
+    const part = classifyArgvPart(onlyReads ? { ...argv, transparent: true } : argv, context, rootNames);
     const isPlainChange = mayBeRoutine && part.class.kind === 'mutate' && !part.class.query && !doesMore(argv);
     const isRoutine =
       isPlainChange && (isSudo(argv) ? areRoutine(started) : isListedAsRoutine(lookUp(argv, context.rules)));
@@ -164,7 +166,8 @@ const isForeignWrapper = ({ transparent, words }: FlatArgv): boolean => transpar
 const isQuery = (verdict: CommandClass): boolean =>
   verdict.kind === 'read' || (verdict.kind === 'mutate' && verdict.query !== undefined);
 
-function classifyArgvPart(argv: FlatArgv, { rules, host }: ArgvContext): ClassifiedPart {
+/** `rootNames` are those of the whole command line, because a wrapper's words include those of the command it starts. */
+function classifyArgvPart(argv: FlatArgv, { rules, host }: ArgvContext, rootNames: readonly Word[]): ClassifiedPart {
   const [into, further] = argv.where;
   const carried = into !== undefined && further === undefined ? { from: host, into } : undefined;
   const own = classifyArgv({ ...argv, carried }, rules, into === undefined ? host : null);
@@ -176,8 +179,9 @@ function classifyArgvPart(argv: FlatArgv, { rules, host }: ArgvContext): Classif
     );
   // A routine command leaves the files below its operands alone, as in `xfs_growfs /`.
   const isShallow = own.kind === 'read' ? !isRecursive(argv) : isListedAsRoutine(keepShipped(lookUp(argv, rules)));
+  const words = argv.words.filter((word) => !rootNames.includes(word));
   const self = findSelfAccess(
-    { ...argv, words: [...argv.words, ...argv.words.slice(1).map(resolve)] },
+    { ...argv, words: [...words, ...words.slice(1).map(resolve)] },
     rules.self,
     isShallow ? 'named' : 'below',
   );

@@ -1,5 +1,5 @@
 import { truncateText } from '../../domain/text/plain-text.js';
-import { type CommandClass, READ, restrictedQuery } from '../classifier.js';
+import { type CommandClass, READ, restrictedQuery, type Word } from '../classifier.js';
 import { findHarm, readsStatementsFromInput } from '../classifiers/harm.js';
 import { normalisePath } from '../classifiers/paths.js';
 import { getQueryAccess } from '../classifiers/restricted-paths.js';
@@ -100,6 +100,19 @@ const isShared = (path: string): boolean => SHARED_FOLDER.test(normalisePath(pat
 
 export const isListedAsRoutine = (command: ListedCommand): boolean =>
   !listPaths(command.argv).some(isShared) && match(command, ['routine']) === 'yes';
+
+/**
+ * Finds each `/` that is a name and not the root folder, such as RabbitMQ's default virtual host in `-p /`. That is so
+ * if the program's entry lists the option with that value, and not with other paths.
+ */
+export function listRootNames({ argv: { words }, known, rules }: ListedCommand): readonly Word[] {
+  const takes = (option: string, value: string) =>
+    known.some(({ forms }) => matchExactly(forms.options, [option, value], rules) !== 'no');
+  return words.filter(({ text }, at) => {
+    const option = words[at - 1]?.text ?? '';
+    return text === '/' && takes(option, '/') && !takes(option, '/srv');
+  });
+}
 
 /** Many programs load a script or their configuration from the folder that they start in. */
 export function entersDoubtfulFolder({ words, transparent }: FlatArgv): boolean {

@@ -24,7 +24,7 @@ export interface KnownProgram {
   readonly entry: CommandEntry;
   /** False for the entries of a team or a pack. */
   readonly isShipped: boolean;
-  readonly forms: Readonly<Partial<Record<FormKey, Synopsis>>>;
+  readonly forms: Readonly<Partial<Record<FormKey | 'options', Synopsis>>>;
 }
 
 /** Finds the entries for a program's name. */
@@ -57,7 +57,7 @@ export function compileForms(entry: CommandEntry): KnownProgram['forms'] {
   }
   const option = parse('options');
   const options = option ? anyNumberOf(option) : NOTHING;
-  const forms: Partial<Record<FormKey, Synopsis>> = {};
+  const forms: Partial<Record<FormKey | 'options', Synopsis>> = { options: option };
   for (const key of ALLOWING_CLASSES) {
     const form = parse(key, { options });
     forms[key] = form && { kind: 'sequence', items: [options, form, options] };

@@ -194,6 +194,18 @@ describe("a team's entry", () => {
     expect(commands.map(judgeBesideMedic)).toEqual(['self', 'self', 'routine', 'routine']);
   });
 
+  it.each([
+    ['rabbitmqctl clear_vhost_limits -p /', false],
+    ['sudo -n rabbitmqctl set_parameter --vhost / shovel a b', false],
+    ['rabbitmqctl export_definitions -p / /', true],
+    ['rabbitmqctl export_definitions -p / /var/lib/medic/a', true],
+    ['rabbitmqctl clear_vhost_limits -p /; tidy -p /', true],
+    ['shopctl tidy -p /', true],
+  ])("takes `/` for a name only where a shipped entry lists it as an option's value: %s", (command, isRefused) => {
+    const verdict = judge(command, { program: 'shopctl', options: '-p /', read: 'show' }, ['/var/lib/medic']);
+    expect(verdict === 'self').toBe(isRefused);
+  });
+
   it('can add a statement as a read, and refuse any device', () => {
     const entry = { program: 'psql', read: '-c "select count(*) from orders"' };
     expect(judge('psql -c "select count(*) from orders"', entry)).toBe('read');
