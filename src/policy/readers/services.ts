@@ -10,7 +10,7 @@ import {
 } from './environment.js';
 import { buildProgramClassifiers, buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
-const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
+const UNIT = /^[A-Za-z0-9][\w@.:*?\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
 
 const SYSTEMD: readonly CommandClassifier[] = [

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { getValueOrNull } from '../../../../src/domain/monitor/reading.js';
 import { EMPTY_OUTCOME, type Host } from '../../../../src/host/host.js';
+import { classify } from '../../../../src/policy/classify.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { withPortEvidence } from '../../../../subjects/service/observe/observer.js';
 import { getProcessCondition } from '../../../../subjects/shared/processes/condition.js';
@@ -10,6 +11,8 @@ import { createHostManager } from '../../../../subjects/shared/processes/host-ma
 import { observeProcesses } from '../../../../subjects/shared/processes/observe.js';
 import { parseSystemdAccess } from '../../../../subjects/shared/processes/observe-access/systemd.js';
 import type { ProcessStatus } from '../../../../subjects/shared/processes/status.js';
+import { createSystemdRunner } from '../../../../subjects/shared/processes/systemd.js';
+import { RULES } from '../../../src/policy/rules.js';
 
 const RECORDINGS = readFileSync(join(packageRoot(), 'tests/fixtures/systemd/kinds.txt'), 'utf8').split(/^# /m);
 
@@ -36,6 +39,14 @@ async function observe(title: string, editDetails = (output: string): string | n
 }
 
 describe('a unit without a main process', () => {
+  it.each(['relay', 'relay@-'])('has a status query that the policy lets a ticket run: %s', (name) => {
+    const runner = createSystemdRunner([], { getLastStatus: () => ({ isDetailed: true }) });
+    const { status } = runner.commands({ node: 'n', host: 'db-1', name, sudo: false });
+    expect(status.command).toContain('show --all');
+    const { parts } = classify(status, RULES);
+    expect(parts.filter((part) => part.class.kind !== 'read')).toEqual([]);
+  });
+
   it.each([
     ['relay@-: running', 'running', { pid: 447 }],
     ['relay@-: frozen', 'frozen', { pid: 447 }],
