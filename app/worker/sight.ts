@@ -21,7 +21,7 @@ const ESTATE: Contribution<unknown> = {
 - On the API ${ESTATE_API}, /services/NAME gives a service's state, nodes, queries and repairs, and /services?match=TEXT searches by name, host or address. In the same look, read its host and compare its node, which is often named after the host.
 - Set service on each http query, cause and step that is about another service, because node names repeat. A shell query needs only a known host's name. ping and nc -z reach other known hosts; run curl on the service's own.
 <!-- ticket -->
-- A cause in another service always needs a probe, and its ticket is never a duplicate.
+- A cause in another service always needs a probe.
 <!-- end -->`,
 };
 

@@ -11,7 +11,13 @@ import { MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.j
 import { withVirtualTemporal } from '../support/temporal-virtual-time.js';
 import { until } from '../support/until.js';
 import { openGate } from './real-gate.js';
-import { createActivityCalls, createMockActivities, ticketInput, violation } from './ticket-double.js';
+import {
+  buildReasonerResult,
+  createActivityCalls,
+  createMockActivities,
+  ticketInput,
+  violation,
+} from './ticket-double.js';
 
 const temporal = withVirtualTemporal();
 const USES: Record<string, string[]> = { proxy: ['shop'], shop: ['db'], db: [], cache: [] };
@@ -86,8 +92,19 @@ function createEstate(rulings: Record<string, PolicyDecisionKind> = {}, stabilit
     await report(service, [...(world.failing.get(service) ?? []), added]);
     await waitFor(`${service}/1`, ({ phase }) => phase !== 'filed');
   }
-  const run = (work: () => Promise<void>) => withWorker(activities, work);
-  return { ...world, calls, gate, dispatcher, run, fail, handle, waitFor, heal: (name: string) => report(name, []) };
+  const run = (work: () => Promise<void>, mocks = {}) => withWorker({ ...activities, ...mocks }, work);
+  return {
+    ...world,
+    think: activities.think,
+    calls,
+    gate,
+    dispatcher,
+    run,
+    fail,
+    handle,
+    waitFor,
+    heal: (name: string) => report(name, []),
+  };
 }
 
 const isResolved = ({ phase }: TicketStatus) => phase === 'resolved';
@@ -128,6 +145,36 @@ describe('an incident', () => {
       await estate.waitFor('cache/1', isResolved);
       expect(estate.acted).toEqual(db === 'pre-approved' ? ['db/1', 'cache/1'] : ['cache/1']);
     });
+  });
+
+  it('tells the model that a new symptom, and not a recovery, kept a ticket from being a duplicate', async () => {
+    const estate = createEstate({ db: 'needs-approval' });
+    async function think(input) {
+      if (input.digest.ticket === 'db/1') return estate.think(input);
+      if (input.digest.turn === 1) {
+        await estate.fail('cache', { invariant: 'later' });
+        await until('the new symptom', async () => {
+          const { violations } = await estate.handle('cache/1').query(QUERIES.ticket);
+          return violations[1];
+        });
+      }
+      const evidence = input.digest.evidence.map(({ id }) => id);
+      return buildReasonerResult(
+        { kind: 'conclude', conclusion: 'duplicate', of: 'db/1', why: 'same', evidence },
+        false,
+      );
+    }
+    await estate.run(
+      async () => {
+        await estate.fail('db', DOWN);
+        await estate.waitFor('db/1', ({ phase }) => phase === 'awaiting-approval');
+        await estate.fail('cache');
+        await estate.waitFor('cache/1', ({ effectOf }) => effectOf === 'db/1');
+        const events = await estate.handle('cache/1').query(QUERIES.trail);
+        expect(events.flatMap(({ missing }) => missing ?? [])).toEqual([expect.stringContaining('a new symptom')]);
+      },
+      { think },
+    );
   });
 
   it.each(['its lead is terminated', 'it gets a hint'])('lets an effect go on when %s', async (event) => {

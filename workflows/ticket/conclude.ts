@@ -6,6 +6,7 @@ import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { isCauseShown } from '../../src/domain/episodes/known-fault.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { listStoppedNodes } from '../../src/domain/ticket/observed-work.js';
+import { hasUnexplainedSymptoms } from '../../src/domain/ticket/reopening.js';
 import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import { getTicketTarget, listAllViolations } from '../../src/domain/ticket/ticket.js';
 import { addTodoNotes } from '../../src/domain/ticket/todo.js';
@@ -63,12 +64,11 @@ export async function conclude(
 async function concludeEffect(run: TicketRun, step: Conclusion, lead: TicketId): Promise<void> {
   const [objection] = checkCitedEvidence(step, listCurrentEvidence(run.ticket));
   if (objection) return reject(run, step, objection);
-  if (!(await followTicket(run, lead)))
-    reject(
-      run,
-      step,
-      `not a duplicate: ${lead} has recovered while these symptoms remain, or it waits for this ticket`,
-    );
+  if (await followTicket(run, lead)) return;
+  const reason = hasUnexplainedSymptoms(run.ticket)
+    ? `a new symptom appeared during this answer: conclude again if ${lead} explains that one too`
+    : `not a duplicate: ${lead} has recovered while these symptoms remain, or it waits for this ticket`;
+  reject(run, step, reason);
 }
 
 function reject(run: TicketRun, step: Conclusion, reason: string): void {

@@ -54,7 +54,8 @@ export async function waitForLead(run: TicketRun, inbox: Inbox): Promise<boolean
 /**
  * Makes the ticket an effect of another, whose cause the reasoner has found to explain its symptoms too.
  *
- * @returns `false` if the gate refuses, because the symptoms have outlasted that ticket's recovery, or it waits for this one.
+ * @returns `false` if this ticket has a symptom that the reasoner has not seen, if its symptoms have outlasted the other's
+ *   recovery, or if the other waits for this one.
  */
 export async function followTicket(run: TicketRun, lead: TicketId): Promise<boolean> {
   run.updateState({ explainedBy: lead });
