@@ -8,7 +8,7 @@ import {
 import { MedicError } from '../../src/domain/errors.js';
 import type { Section } from '../../src/domain/render/card.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
-import { describeBasis, describeGaps, renderComparison } from '../../src/drift/compare/render.js';
+import { describeBasis, describeGaps, describeProcess, renderComparison } from '../../src/drift/compare/render.js';
 import { listHostLines } from '../../src/drift/compare/render-hosts.js';
 import type { RenderLimits } from '../../src/drift/compare/render-limits.js';
 import { type Inquiry, withInquiry } from '../ask/inquiry.js';
@@ -52,7 +52,7 @@ async function compareNode(inquiry: Inquiry, subject: string, node: string): Pro
 }
 
 function buildSections(comparison: Comparison): readonly Section[] {
-  const { node, host, process, label = `${node} on ${host}` } = comparison;
+  const { node, host, label = `${node} on ${host}` } = comparison;
   const { errors, paths, differences, related, nextDoor, processes, notChecked } = renderComparison(comparison, LIMITS);
   const gaps = describeGaps(comparison);
   const hasBasis = comparison.snapshotAt !== null || comparison.peers.length > 0;
@@ -61,7 +61,7 @@ function buildSections(comparison: Comparison): readonly Section[] {
     gaps !== null && hasBasis && (isCutShort || differences.length === 0) ? [toOneLine(gaps, LIMITS.lineLength)] : [];
   const none = hasBasis && !isCutShort ? ['no differences in the items checked'] : [];
   return [
-    ['node', [host === null ? node : `${label}, process ${process}`, describeBasis(comparison)]],
+    ['node', [host === null ? node : `${label}, ${describeProcess(comparison)}`, describeBasis(comparison)]],
     ['errors', [...errors, ...paths]],
     ['differs', [...caveat, ...(differences.length === 0 ? none : differences)]],
     ['elsewhere', related],

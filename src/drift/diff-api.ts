@@ -18,7 +18,13 @@ import { type HttpClassifier, READ } from '../policy/classifier.js';
 import type { Contribution } from '../subject/contribution.js';
 import type { Members, NodeDescription } from '../subject/members.js';
 import type { FactRequest } from './compare/judge-fact.js';
-import { describeBasis, describeGaps, renderComparison, summarizeComparison } from './compare/render.js';
+import {
+  describeBasis,
+  describeGaps,
+  describeProcess,
+  renderComparison,
+  summarizeComparison,
+} from './compare/render.js';
 import { listHostLines, summarizeHosts } from './compare/render-hosts.js';
 import type { RenderLimits } from './compare/render-limits.js';
 import { parseFactKey } from './snapshot/snapshot.js';
@@ -159,7 +165,7 @@ function condense(comparison: Comparison): string {
       comparison,
       limits,
     );
-    const heading = `process ${comparison.process}; ${describeBasis(comparison)}${account}`;
+    const heading = `${describeProcess(comparison)}; ${describeBasis(comparison)}${account}`;
     text = [
       ...warning,
       heading,

@@ -10,6 +10,12 @@ import { countSharedEnds } from './hunks.js';
 import { countErrors, describeLogs, renderErrors } from './render-errors.js';
 import { fitLine, formatAgo, type RenderLimits, take } from './render-limits.js';
 
+/** A service manager counts a paused process as running, so the process table has the last word. */
+export function describeProcess({ process, processes }: Comparison): string {
+  const state = processes?.own.find(({ pid }) => pid === processes.main)?.state;
+  return `process ${process === 'running' && (state === 'stopped' || state === 'traced') ? 'paused' : process}`;
+}
+
 export function describeBasis({ snapshotAt, filesAt, peers }: Comparison): string {
   const format = (at: string) => at.replace(/\.\d+Z$/, 'Z');
   const files = filesAt ? ` (for files and the unit, that of ${format(filesAt)})` : '';

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type Comparison, NOTES } from '../../../src/domain/drift/comparison.js';
 import { type HostProcess, listProcessFindings } from '../../../src/domain/drift/processes.js';
 import { evidenceId } from '../../../src/domain/ids.js';
+import { describeProcess } from '../../../src/drift/compare/render.js';
 import { buildProcessCandidate } from '../../../src/drift/rules/processes.js';
 import { comparisonWith, differs, fatal, minutesAgo } from './comparisons.js';
 import { diagnose, RESTART } from './diagnose.js';
@@ -28,6 +29,17 @@ const table = (own: HostProcess[], others: HostProcess[] = []) => ({
 });
 const blame = (rest: Partial<Comparison>) =>
   buildProcessCandidate({ comparison: comparisonWith({ snapshotAt: minutesAgo(5), ...rest }), id: evidenceId(2) });
+
+describe("a comparison's heading", () => {
+  it.each([
+    ['process paused', 'a signal stopped the main process', 'running', [process(10, { state: 'stopped' })]],
+    ['process paused', 'a tracer stopped the main process', 'running', [process(10, { state: 'traced' })]],
+    ['process running', 'only a child is stopped', 'running', [process(10), process(11, { state: 'stopped' })]],
+    ['process failing', 'it also keeps restarting', 'failing', [process(10, { state: 'stopped' })]],
+  ] as const)('says "%s" if %s', (heading, _, state, own) => {
+    expect(describeProcess(comparisonWith({ process: state, processes: table([...own]) }))).toBe(heading);
+  });
+});
 
 describe('the rules for processes', () => {
   it.each([
