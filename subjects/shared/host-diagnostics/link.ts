@@ -25,16 +25,16 @@ const CHANGES_AT_BOOT = 2;
 
 /**
  * Parses the output of `LINK_STATUS_COMMAND`. Link losses are counted from link-up messages, but never exceed what the
- * kernel's carrier change count allows. The cap is needed because a network service that restarts logs a link-up
- * message for every link.
+ * kernel's carrier change count allows. The cap is needed because a boot, or a network service that restarts, logs a
+ * link-up message for every link.
  */
 export function parseUnstableLinks(output: string): readonly UnstableLink[] {
   const now = Number(/^now=(\d+)$/m.exec(output)?.[1] ?? 0);
   return [...output.matchAll(CARRIER_CHANGES_LINE)].flatMap(([, device = '', changes]) => {
     const times = parseLinkUpTimes(output, device);
-    const losses = Math.min(times.length, Math.floor(Number(changes) / 2));
-    if (device === 'lo' || losses === 0 || Number(changes) <= CHANGES_AT_BOOT) return [];
-    const last = times.slice(-MIN_FLAP_COUNT);
+    const losses = Math.min(times.length, Math.ceil((Number(changes) - CHANGES_AT_BOOT) / 2));
+    if (device === 'lo' || losses <= 0) return [];
+    const last = times.slice(-Math.min(losses, MIN_FLAP_COUNT));
     const gaps = last.slice(1).map((time, at) => time - (last[at] ?? time));
     return [{ device, losses, everyS: Math.max(0, ...gaps), steadyS: now - (times.at(-1) ?? now) }];
   });

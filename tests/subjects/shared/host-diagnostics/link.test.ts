@@ -48,7 +48,14 @@ describe('a link', () => {
     expect(parseUnstableLinks(buildLinkOutput(4, 40))).toMatchObject([{ losses: 1 }]);
   });
 
+  it.each([3, 4])('counts neither a recent boot nor the time since it, with %i carrier changes', (changes) => {
+    expect(parseUnstableLinks(buildLinkOutput(changes, 79, 1))).toEqual([
+      { device: 'eth0', losses: 1, everyS: 0, steadyS: 1 },
+    ]);
+  });
+
   it.each([
+    ['went down only twice since a recent boot', buildLinkOutput(6, 35, 20, 6)],
     ['went down only twice', buildLinkOutput(8, 20, 6)],
     ['has since stayed up for long enough', buildLinkOutput(8, 65, 50, 36)],
     ['stayed up while the service that reports on it restarted', buildLinkOutput(2, 35, 20, 6)],
