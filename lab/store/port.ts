@@ -21,7 +21,10 @@ export interface PortOptions {
 /** Listens for clients and for other stores on one port, as TiKV does on 20160. */
 export async function openPort(options: PortOptions): Promise<LinkServer> {
   const { host, port } = options;
-  const raw = createRawService((request) => handleClientRequest(request, options));
+  const raw = createRawService(
+    (request) => handleClientRequest(request, options),
+    (regionId) => readNothing(regionId, options),
+  );
   const onFrame = (message: unknown, connection: Connection) => void receive(message, connection, options);
   const server = await listen({ host, port, onFrame, onGrpc: raw.accept });
   return {
@@ -59,6 +62,15 @@ async function handleClientRequest(request: ClientRequest, options: PortOptions)
   end();
   if (!result.ok) return { kind: 'error', id, error: withLeaderAddress(result.error, request.regionId, options) };
   return request.kind === 'put' ? { kind: 'done', id } : { kind: 'value', id, value: result.value };
+}
+
+async function readNothing(regionId: number, options: PortOptions): Promise<ClientReply> {
+  const raft = options.raft();
+  const key = raft?.region(regionId)?.meta.startKey ?? '';
+  const result = await executeRequest({ kind: 'get', id: 0, regionId, key }, raft);
+  return result.ok
+    ? { kind: 'done', id: 0 }
+    : { kind: 'error', id: 0, error: withLeaderAddress(result.error, regionId, options) };
 }
 
 async function executeRequest(request: ClientRequest, raft: MultiRaft | null): Promise<RegionResult<string | null>> {

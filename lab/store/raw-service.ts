@@ -6,18 +6,21 @@ import type { ClientReply, ClientRequest, RegionError } from './client-protocol.
 /** Handles a client request, regardless of the protocol it arrived on. */
 export type ClientRequestHandler = (request: ClientRequest) => Promise<ClientReply>;
 
+/** Reads nothing from a region, with the same checks as any read. */
+export type EmptyReadHandler = (regionId: number) => Promise<ClientReply>;
+
 /** Serves TiKV's gRPC client protocol on connections handed over by the store's port. */
 export interface RawService {
   accept(socket: Socket): void;
   close(): void;
 }
 
-/** Creates the service lazily, on the first gRPC connection, because most labs never receive one. */
-export function createRawService(serve: ClientRequestHandler): RawService {
+/** Creates the service lazily, on the first gRPC connection, so that a store starts sooner. */
+export function createRawService(serve: ClientRequestHandler, readNothing: EmptyReadHandler): RawService {
   let running: ReturnType<typeof startGrpcServer> | undefined;
   return {
     accept(socket) {
-      running ??= startGrpcServer(serve);
+      running ??= startGrpcServer(serve, readNothing);
       running.injector.injectConnection(socket);
     },
     close: () => running?.server.forceShutdown(),
@@ -30,7 +33,17 @@ interface RawRequest {
   readonly value?: Buffer;
 }
 
-function startGrpcServer(serve: ClientRequestHandler) {
+interface CoprocessorRequest {
+  readonly context: RegionContext | null;
+  readonly tp: string;
+  readonly ranges: readonly Buffer[];
+}
+
+const CHECKSUM_REQUEST = '105';
+/** A `ChecksumResponse` whose checksum, key count and byte count are 0. */
+const EMPTY_CHECKSUM = Buffer.from([0x08, 0, 0x10, 0, 0x18, 0]);
+
+function startGrpcServer(serve: ClientRequestHandler, readNothing: EmptyReadHandler) {
   const server = new Server();
   const answering =
     (kind: ClientRequest['kind']) =>
@@ -40,7 +53,16 @@ function startGrpcServer(serve: ClientRequestHandler) {
         (error: Error) => done({ code: status.INTERNAL, details: error.message }),
       );
     };
-  server.addService(loadTikvService(), { RawGet: answering('get'), RawPut: answering('put') });
+  const checksum = ({ request }: { readonly request: CoprocessorRequest }, done: sendUnaryData<object>): void => {
+    const { context, tp, ranges } = request;
+    if (tp !== CHECKSUM_REQUEST || ranges.length > 0) done(null, { other_error: 'the simulator cannot run this' });
+    else
+      readNothing(Number(context?.region_id ?? 0)).then(
+        (reply) => done(null, reply.kind === 'error' ? toRawResponse(reply, context) : { data: EMPTY_CHECKSUM }),
+        (error: Error) => done({ code: status.INTERNAL, details: error.message }),
+      );
+  };
+  server.addService(loadTikvService(), { RawGet: answering('get'), RawPut: answering('put'), Coprocessor: checksum });
   return { server, injector: server.createConnectionInjector(ServerCredentials.createInsecure()) };
 }
 
