@@ -1,4 +1,4 @@
-# What clients see, from the stores' own counters and logs. Medic sends no request of its own.
+# What clients' writes get, from the stores' own counters and logs. Medic sends no write of its own.
 #
 # A window shorter than the polling interval compares the last two reads. With `for`, two intervals in a row must fail.
 checks:

@@ -1,5 +1,6 @@
 import { ignoreWhenOverloaded, type TikvCheck } from './checks/define.js';
 import { pdLeaderCheck, pdMembersCheck, pdQuorumCheck } from './checks/pd.js';
+import { regionsServeReadsCheck } from './checks/reads.js';
 import {
   noDownPeerCheck,
   noMissingPeerCheck,
@@ -20,8 +21,8 @@ import { storeHasSpaceCheck, storeReachableCheck, storeServesCheck, storeUpCheck
 import { pdClusterIdCheck } from './modes/pd-data-lost.js';
 
 /**
- * How Medic learns what clients experience: from their `metrics`, from its own `probes`, or not at all. Medic sends
- * probe reads and writes only to a cluster that it created.
+ * What Medic knows about clients beyond its test reads: their `metrics`, its own `probes`, or nothing. Probes write, so
+ * Medic sends them only to a cluster that it created.
  */
 export type ClientData = 'metrics' | 'probes' | 'none';
 
@@ -57,6 +58,7 @@ export function buildHealthChecks(clientData: ClientData): readonly TikvCheck[] 
     leaderLatencyCheck,
     leaderRetentionCheck,
     ...(hasProbes ? [] : [pdClusterIdCheck, ignoreWhenOverloaded(regionsHaveMajorityCheck)]),
+    { ...ignoreWhenOverloaded(regionsServeReadsCheck), use: hasProbes ? 'evidence' : 'files' },
     ...(clientData === 'metrics' ? [ignoreWhenOverloaded(clientsServedCheck)] : []),
   ];
 }

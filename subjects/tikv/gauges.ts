@@ -4,16 +4,19 @@ import { toGauge, toNodeGauges } from '../../src/subject/health-report.js';
 import { sumRequests } from './state/clients.js';
 import { getFreeRatio } from './state/free-space.js';
 import { getPdStoreView, hasRecentHeartbeat } from './state/pd-store-view.js';
+import { getTestReads } from './state/reads.js';
 import type { TikvState } from './state.js';
 
-export function listClientGauges({ health }: TikvState): readonly Gauge[] {
-  const probe = getValueOrNull(health.probe);
+export function listClientGauges(state: TikvState): readonly Gauge[] {
+  const { health } = state;
+  const [probe, reads] = [getValueOrNull(health.probe), getTestReads(state)];
+  const regionsFailed = probe?.regionsFailed ?? (reads && (reads.failed?.regions ?? 0));
   const stores = Object.values((health.clients && getValueOrNull(health.clients)) ?? {});
   const { served, failed } = sumRequests(stores);
   const p99Ms = health.clients ? Math.max(...stores.flatMap(({ now }) => now.p99Ms ?? [])) : probe?.p99Ms;
   return [
     ...toGauge({ title: 'Failed requests', unit: '%', checks: 'any' }, (100 * failed) / (served + failed)),
-    ...toGauge({ title: 'Regions failing requests', unit: '', checks: 'any' }, probe?.regionsFailed),
+    ...toGauge({ title: 'Regions failing requests', unit: '', checks: 'any' }, regionsFailed),
     ...toGauge({ title: 'Client latency, p99', unit: 'ms', checks: 'any' }, p99Ms),
   ];
 }

@@ -26,18 +26,23 @@ import {
   isUnresponsive,
 } from './state/lookup.js';
 import { getPdStoreView, hasRecentHeartbeat, isStoreLost, knowsAllStores } from './state/pd-store-view.js';
+import { countFailedRegions, getTestReads, outlastsElection } from './state/reads.js';
 import type { PdMember, Store, TikvState } from './state.js';
 
 const REGIONS: Stake = { ...QUORUM, unit: 'region' };
+const NOT_MEASURED: Statement = { tone: 'unknown', text: 'The effect on clients is not measured.' };
 
 export const TIKV_HEALTH: HealthReport<TikvState> = {
-  assessClients: (state) => assessMeasuredClients(state) ?? inferClients(state),
+  assessClients: (state) => assessFailedReads(state) ?? assessMeasuredClients(state) ?? inferClients(state),
   observeNode(state, name) {
     const [store, member] = [findStore(state, name), findPdMember(state, name)];
     return store ? observeStore(state, store) : member && observeMember(state, member);
   },
   findOutage: (state, nodes) =>
-    requireRole(nodes, 'store') ?? requireRole(nodes, 'pd', 'PD member') ?? findMajorityLoss(state, nodes),
+    requireRole(nodes, 'store') ??
+    requireRole(nodes, 'pd', 'PD member') ??
+    findMajorityLoss(state, nodes) ??
+    findFailingReads(state),
   permanentRoles: ['store', 'tiflash'],
   checkLabels: {
     'store-up': 'Leaving',
@@ -54,6 +59,21 @@ export const TIKV_HEALTH: HealthReport<TikvState> = {
   listClientGauges,
   listGauges: listClusterGauges,
 };
+
+/** A known loss of majorities says more, because it counts every region. So does a probe that fails, because it writes. */
+function assessFailedReads(state: TikvState): Statement | null {
+  const reads = getTestReads(state);
+  const loss = state.majorityLoss && getValueOrNull(state.majorityLoss);
+  if (!reads?.failed || loss?.regions || assessMeasuredClients(state)?.tone === 'bad') return null;
+  return { tone: 'bad', text: `Reads are failing on ${countFailedRegions(reads, reads.failed)}.` };
+}
+
+function findFailingReads(state: TikvState): Outage | null {
+  const failed = getTestReads(state)?.failed;
+  if (!failed) return null;
+  const isCertain = outlastsElection(state, failed);
+  return { nodes: [], reason: "Medic's test reads are failing", isCertain, isPending: !isCertain };
+}
 
 function assessMeasuredClients({ health }: TikvState): Statement | null {
   const probe = getValueOrNull(health.probe);
@@ -92,7 +112,7 @@ function findMajorityLoss(state: TikvState, nodes: readonly AssessedNode[]): Out
   return { nodes: down, reason: 'regions may have lost their majority', isCertain: false, isPending: true };
 }
 
-/** Without a probe or client metrics, Medic has only PD's view of the regions. */
+/** Without a probe or client metrics, Medic has its test reads, if it reaches the stores, and PD's view of the regions. */
 function inferClients(state: TikvState): Statement {
   const { health, majorityLoss } = state;
   const loss = majorityLoss && getValueOrNull(majorityLoss);
@@ -111,12 +131,18 @@ function inferClients(state: TikvState): Statement {
       tone: 'warning',
       text: `Requests may be failing on ${formatCountWithNoun(led, 'region')} with no live leader.`,
     };
+  // A region without a majority sends no heartbeats, so PD keeps showing its last leader, and the sample may miss it.
+  if (lost.length > (countTolerated(state) ?? 0)) return NOT_MEASURED;
+  const reads = getTestReads(state);
+  if (reads && !reads.lost) {
+    const where = `${formatCountWithNoun(reads.served, 'sampled region')}${reads.neverReached ? ', on the stores that it can reach' : ''}`;
+    return { tone: 'ok', text: `Medic's test reads succeed on ${where}; writes are not tested.` };
+  }
   const [total, withLeader] = [getValueOrNull(health.regions.total), getValueOrNull(health.regions.withLeader)];
   const isEveryRegionLed = total !== null && total > 0 && withLeader === total && knowsAllStores(state);
-  // A region without a majority sends no heartbeats, so PD keeps showing its last leader.
-  return isEveryRegionLed && (lost.length === 0 || (countTolerated(state) ?? 0) >= lost.length)
-    ? { tone: 'unknown', text: 'Every region has a leader; client requests are not measured.' }
-    : { tone: 'unknown', text: 'The effect on clients is not measured.' };
+  return isEveryRegionLed
+    ? { tone: 'unknown', text: 'PD reports a leader for every region; whether they serve is not measured.' }
+    : NOT_MEASURED;
 }
 
 function observeStore(state: TikvState, store: Store): NodeObservation | null {

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import { parseAddress } from '../../src/subject/address.js';
+import { type Address, parseAddress, resolveReachableAddress } from '../../src/subject/address.js';
 import { quoteIfNeeded } from '../../src/util/quote.js';
 
 /** Diagnosis rules and language models refer to members only by name. Medic looks up the addresses here. */
@@ -21,6 +21,10 @@ export interface InventoryStore {
   /** Store ID in PD. Omitted in a lab, where names are fixed, and in data stored by version 0.1. */
   readonly id?: string;
 }
+
+/** Returns the address at which Medic connects to a store's client port. */
+export const getClientAddress = ({ address, statusAddress }: InventoryStore): Address =>
+  parseAddress(resolveReachableAddress(address, statusAddress));
 
 /**
  * Finds the node that an externally supplied address refers to. The address is compared with each node's name, store

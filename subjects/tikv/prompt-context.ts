@@ -1,6 +1,6 @@
 export const PROMPT_CONTEXT = `TiKV keeps regions, each a Raft group of three voters by default, on stores. PD is a separate Raft group, and knows only what heartbeats tell it. Simultaneous failures usually share a host, a link or PD.
 
-PD lags: a dead store is Up at first, Disconnected after two missed heartbeats, and Down after 30 minutes, when its replicas are replaced. A new PD leader shows all stores Disconnected until heartbeats arrive. Without a quorum, PD's data is stale. Trust the host and the status port:
+PD lags: a dead store is Up at first, Disconnected after two missed heartbeats, and Down after 30 minutes, when its replicas are replaced. A new PD leader shows all stores Disconnected until heartbeats arrive. PD keeps a region's last leader, so only test reads show that it serves. Without a quorum, PD's data is stale. Trust the host and the status port:
 - Refused, with an unrequested exit: dead. Read its last errors.
 - Accepted but silent: frozen or starved.
 - Responding, but Disconnected: its link to PD is down, its heartbeats are too rare, or PD is failing or has a stale address for it.

@@ -19,9 +19,7 @@ const PdSchema = z
       .describe(
         'The addresses of some PD members. One without a scheme uses `https` if `tls` or another address does.',
       ),
-    tls: tlsSettingsSchema('a PD')
-      .optional()
-      .describe("For both PD and the stores' status ports. It is reloaded every minute."),
+    tls: tlsSettingsSchema('a PD').optional().describe('For both PD and the stores. It is reloaded every minute.'),
     token: SecretSource.optional().describe(
       'A bearer token for a proxy in front of PD. Needs HTTPS, except on loopback.',
     ),

@@ -53,6 +53,8 @@ export interface ClusterHealth {
   /** One entry per store in the inventory, followed by stores that only PD knows. */
   readonly stores: readonly Store[];
   readonly regions: Regions;
+  /** Medic's own reads, which write nothing. Omitted in cluster states saved by Medic 0.6 or earlier. */
+  readonly reads?: Reading<TestReads>;
   readonly probe: Reading<Probe>;
   /** Client metrics by serving store. Omitted if no source of client metrics is configured. */
   readonly clients?: Reading<ClientStatsByStore>;
@@ -320,6 +322,35 @@ export interface Regions {
 
 /** Maps each store ID to the number of regions with an unhealthy peer on that store. Stores with none are omitted. */
 export type PeersByStore = Readonly<Record<string, number>>;
+
+/** What a client would get from a sample of the regions. At least one of them was served or failed. */
+export interface TestReads {
+  /** The number of regions that were served in the last round, and of the stores that served them. */
+  readonly served: number;
+  readonly servingStores: number;
+  readonly failed?: FailedReads;
+  /** Stores that may lead a sampled region, and no longer answer Medic. */
+  readonly lost?: UnreachedStores;
+  /** Likewise, but they have never answered, so their regions are a gap in coverage. */
+  readonly neverReached?: UnreachedStores;
+}
+
+/** The sampled regions whose stores answered the last read with errors, or kept it waiting. */
+export interface FailedReads {
+  readonly regions: number;
+  /** The longest time for which one of them has failed without being served in between. */
+  readonly longestMs: number;
+  /** The number of regions for each kind of error, such as `not_leader` or `timeout`. */
+  readonly errors: Readonly<Record<string, number>>;
+  /** The IDs of a few of the regions. */
+  readonly examples: readonly string[];
+}
+
+export interface UnreachedStores {
+  readonly stores: readonly string[];
+  /** The first store's name and error. */
+  readonly why: string;
+}
 
 /** The service as a client sees it, measured by repeatedly writing and reading one key per region. */
 export interface Probe {

@@ -130,7 +130,7 @@ export function createTikvSubject(deployment: TikvDeployment): ServiceDefinition
     TIKV_CHANGES,
     {
       name: 'symptoms',
-      rulesVersion: 'tikv-rules-28',
+      rulesVersion: 'tikv-rules-29',
       checks: buildHealthChecks(clientData),
       symptoms: SYMPTOMS,
       initialQueries(ticket) {

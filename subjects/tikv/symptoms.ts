@@ -6,6 +6,7 @@ import { type Lead, type Symptom, UPSTREAM_SYMPTOM } from '../../src/subject/fai
 import { listObstacles } from '../shared/host-diagnostics/contribution.js';
 import { searchHost } from '../shared/host-diagnostics/modes/obstacle.js';
 import { TRAFFIC_SHAPER } from '../shared/host-diagnostics/modes/slow-queue.js';
+import { REGIONS_SERVE_READS } from './checks/reads.js';
 import { listUpstreamCandidates } from './diagnosis/upstream.js';
 import { NEW_PD_LEADER } from './modes/pd-stale.js';
 import { findPdStore, findStore, getTimings, isExitedOrPaused, isUnresponsive } from './state/lookup.js';
@@ -90,8 +91,7 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
   },
   {
     name: 'symptoms-only',
-    matches: (violations) =>
-      violations.length > 0 && violations.every(({ target }) => target === null) ? 'cluster' : null,
+    matches: (violations) => (violations.length > 0 && violations.every(namesNoCause) ? 'cluster' : null),
     canLeadTo: ['leaders-misplaced', ...STORE_LEADS],
     leadsTo({ state }) {
       const store = findOutlierStore(state);
@@ -108,6 +108,9 @@ export const SYMPTOMS: readonly Symptom<TikvState>[] = [
 ];
 
 const SCHEDULING: Lead = { symptom: 'leaders-misplaced', target: 'cluster' };
+
+const namesNoCause = ({ invariant, target }: Violation): boolean =>
+  target === null || invariant === REGIONS_SERVE_READS;
 
 const findTarget = (violations: readonly Violation[], ...checks: readonly string[]): Target | null =>
   defineSymptom('', checks).matches(violations);

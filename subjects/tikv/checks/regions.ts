@@ -16,6 +16,7 @@ import { isRestartingGracefully } from '../state/restarts.js';
 import { hasManyPendingPeers, MANY_RATIO, MANY_REGIONS } from '../state/trends.js';
 import type { MajorityLoss, TikvState } from '../state.js';
 import type { TikvCheck } from './define.js';
+import { REGIONS_SERVE_READS } from './reads.js';
 
 /*
  * Region symptoms are consequences of store problems. A symptom that a lost store causes has that store as its target,
@@ -28,7 +29,8 @@ import type { TikvCheck } from './define.js';
 
 export const regionsHaveLeaderCheck: TikvCheck = {
   name: 'regions-have-leader',
-  title: 'every region has a leader',
+  title: 'PD reports a leader for every region',
+  explains: [REGIONS_SERVE_READS],
   use: 'files',
   check: (state) =>
     withOldestReadingTime(
@@ -146,6 +148,7 @@ const MAX_NAMED_STORES = 5;
 export const regionsHaveMajorityCheck: TikvCheck = {
   name: MAJORITY,
   title: 'every region has a majority of its voting replicas available',
+  explains: [REGIONS_SERVE_READS],
   use: 'files',
   optional: true,
   check(state) {

@@ -2,6 +2,7 @@ import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { SubjectObserver } from '../../../src/subject/observer.js';
 import { getBackoffMs } from '../../../src/util/backoff.js';
 import type { TikvInventory } from '../inventory.js';
+import { createTestReader, type TestReader } from '../reads/test-reads.js';
 import type { PdVoter, TikvState } from '../state.js';
 import type { DiscoveredCluster } from './discover.js';
 import { createPortMemory, type PortMemory } from './port-memory.js';
@@ -12,15 +13,22 @@ export interface KnownCluster {
   readonly inventory: TikvInventory;
   /** The members that PD last listed. Omitted if they are those of the inventory. */
   readonly pdVoters?: readonly PdVoter[];
+  /** The IDs of the stores that have ever answered a test read. */
+  readonly reachedStores?: readonly string[];
+}
+
+/** What Medic has learned about its access to a cluster. It is kept for as long as the cluster is monitored. */
+export interface ClusterAccess {
+  readonly ports: PortMemory;
+  readonly testReader: TestReader;
 }
 
 export interface FleetObserverOptions {
   readonly first: KnownCluster;
   readonly discover: (before: TikvInventory) => Promise<Reading<Omit<DiscoveredCluster, 'pdVoterCount'>>>;
-  /** `ports` records which ports have ever responded, and is reused for as long as the cluster is monitored. */
   readonly openObserver: (
     inventory: TikvInventory,
-    ports: PortMemory,
+    kept: ClusterAccess,
     clusterId: string | null,
   ) => SubjectObserver<TikvState>;
   readonly onDiscovered: (found: KnownCluster) => Promise<void>;
@@ -47,8 +55,8 @@ const FIRST_RETRY_MS = 1_000;
 export function createFleetObserver(options: FleetObserverOptions): FleetObserver {
   const { first, discover, openObserver, onDiscovered, warn, clock, everyMs } = options;
   let found = first;
-  const ports = createPortMemory(clock);
-  let observer = openObserver(found.inventory, ports, found.clusterId);
+  const kept = { ports: createPortMemory(clock), testReader: createTestReader(clock, first.reachedStores) };
+  let observer = openObserver(found.inventory, kept, found.clusterId);
   let lastQueriedAt = Number.NEGATIVE_INFINITY;
   let last: TikvState | null = null;
   let isOutdated = found.clusterId === null;
@@ -75,7 +83,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     if (isSame) return;
     found = { ...found, clusterId, inventory };
     const old = observer;
-    observer = openObserver(inventory, ports, clusterId);
+    observer = openObserver(inventory, kept, clusterId);
     await old.close();
     await onDiscovered(found);
   }
@@ -95,12 +103,20 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     return state;
   }
 
+  async function storeReachedStores(): Promise<void> {
+    const reachedStores = kept.testReader.listReachedStores();
+    if (reachedStores.length === (found.reachedStores?.length ?? 0)) return;
+    found = { ...found, reachedStores };
+    await onDiscovered(found).catch((error: Error) => warn(`cannot store which stores answer: ${error.message}`));
+  }
+
   return {
     inventory: () => found.inventory,
     lastState: () => last,
     async observe(...args) {
       await refreshInventory();
       const state = await trackVoters(await observer.observe(...args));
+      await storeReachedStores();
       last = state;
       isOutdated = found.clusterId === null || hasMembershipChanged(state, found.inventory);
       return state;

@@ -7,6 +7,8 @@ import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { TikvInventory } from '../inventory.js';
 import type { Profile } from '../profiles.js';
+import { createReadsQuery } from '../reads/query.js';
+import { createTestReader, type TestReader } from '../reads/test-reads.js';
 import { isUnresponsive } from '../state/lookup.js';
 import type { ClientStatsByStore, ClusterHealth, PlacedRegion, Placement, Probe, TikvState } from '../state.js';
 import { createApiClient } from './api-client.js';
@@ -41,6 +43,8 @@ export interface TikvObserverOptions {
   ) => Promise<ProcessStatusLookup>;
   /** The services that run the nodes. See `TikvState.units`. */
   readonly units?: readonly Service[];
+  /** Sends the reads that write nothing. If omitted, a new one is created, which has never reached a store. */
+  readonly testReader?: TestReader;
   /** Probe that writes and reads test keys in the background. The caller starts and closes it. */
   readonly probe: { reading(): Reading<Probe> };
   readonly clients?: { reading(): Reading<ClientStatsByStore> };
@@ -60,9 +64,10 @@ export interface TikvObserverOptions {
 }
 
 /**
- * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes at most one request
- * timeout, or two if an overdue heartbeat triggers an extra check of a store. The observer remembers the PD leader and
- * the history of slow scores and leader counts, so keep it for the lifetime of the process.
+ * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes about one request
+ * timeout, and one more if an overdue heartbeat triggers an extra check of a store, or a verification waits for test
+ * reads. The observer remembers the PD leader and the history of slow scores and leader counts, so keep it for the
+ * lifetime of the process.
  */
 export function createTikvObserver(options: TikvObserverOptions): SubjectObserver<TikvState> {
   const { inventory, profile, fetchProcessStatus, units, probe, clients, clock, access, pollingBudget } = options;
@@ -102,6 +107,15 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   }
 
   const observeMajorityLoss = pollingBudget && createMajorityLossQuery(reader);
+  const observeReads = createReadsQuery({
+    testReader: options.testReader ?? createTestReader(clock),
+    reader,
+    inventory,
+    clusterId: options.clusterId,
+    access,
+    watch: profile.watch,
+    everyMs: pollingBudget?.readsMs ?? profile.watch.sampleMs,
+  });
   let answering: ReadonlySet<string> = new Set();
 
   async function observe(
@@ -171,11 +185,19 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       ...(busy && isColocated && !isSomethingDown(seen) && { late: busy }),
     };
     const mayBeRefused = units && tier === 'placement' && !scope && stores.known && seen.stores.some(isUnresponsive);
-    const [majorityLoss, admission] = await Promise.all([
+    // Only a verification must wait for reads that hang. Anything else can use the last round, which has its own time.
+    const waitMs = proving ? Number.POSITIVE_INFINITY : requestMs / 6;
+    const [reads, majorityLoss, admission] = await Promise.all([
+      observeReads(seen, { isForTicket: tier === 'placement', waitMs }),
       observeMajorityLoss?.(state, signal),
       mayBeRefused && readPd(reader, '/config', admissionSchema, signal),
     ]);
-    return { ...state, ...(majorityLoss && { majorityLoss }), ...(admission && { admission }) };
+    return {
+      ...state,
+      health: { ...state.health, reads },
+      ...(majorityLoss && { majorityLoss }),
+      ...(admission && { admission }),
+    };
   }
 
   const http = createApiClient({ inventory, pd, requestMs, access });

@@ -1,4 +1,6 @@
 import { PROFILES, type Profile } from '../profiles.js';
+import { REGIONS_PER_STORE } from '../reads/sample.js';
+import { MAX_REGIONS_PER_ROUND } from '../reads/test-reads.js';
 
 /** Polling limits for production clusters. They keep the load on PD low, whatever state it is in. */
 export interface PollingBudget {
@@ -8,6 +10,8 @@ export interface PollingBudget {
   readonly endpoints: readonly string[];
   /** How long a successful check of a store's port is cached. */
   readonly portsMs: number;
+  /** The interval between rounds of test reads, while they are served. */
+  readonly readsMs: number;
 }
 
 /** Maximum requests per second that routine polling may send to PD, across all its members. */
@@ -41,6 +45,9 @@ const MANY_STORES = 120;
 /** Number of stores checked per sample across all clusters that one Medic instance monitors. */
 const TOTAL_STORES_PER_SAMPLE = 750;
 
+/** Number of stores that get test reads per sample, across all clusters. Each needs a new connection. */
+const TOTAL_READ_STORES_PER_SAMPLE = 300;
+
 export interface GroupSize {
   readonly members: number;
   /** If omitted, the cluster is assumed to have few stores. */
@@ -69,5 +76,7 @@ export function computePollingBudget(
   const everyMs = Math.min(MAX_INTERVAL_MS, (samples - 0.5) * sampleMs);
   const storesPerSample = stores > MANY_STORES ? STORES_PER_SAMPLE / 4 : STORES_PER_SAMPLE;
   const turns = Math.max(stores / storesPerSample, (clusters * stores) / TOTAL_STORES_PER_SAMPLE);
-  return { everyMs, endpoints, portsMs: Math.floor(turns) * sampleMs };
+  const readStores = clusters * Math.min(stores, MAX_REGIONS_PER_ROUND / REGIONS_PER_STORE);
+  const readsMs = Math.max(1, Math.ceil(readStores / TOTAL_READ_STORES_PER_SAMPLE)) * sampleMs;
+  return { everyMs, endpoints, portsMs: Math.floor(turns) * sampleMs, readsMs };
 }

@@ -30,9 +30,9 @@ async function listRegions({ reader, version, signal }: RegionListingQuery): Pro
 }
 
 /** PD returns keys in hex, but accepts hex keys only since v8.5. Earlier versions need the raw bytes. */
-const buildPagePath = (key: string, version: string | null): string => {
+export const buildPagePath = (key: string, version: string | null, limit = PAGE_SIZE): string => {
   const text = isVersionAtLeast(version, 8, 5) ? `${key}&format=hex` : key.replaceAll(/../g, '%$&');
-  return `/regions/key?key=${text}&limit=${PAGE_SIZE}`;
+  return `/regions/key?key=${text}&limit=${limit}`;
 };
 
 /** The regions fetched from PD. `others` is set only if the list is partial, and says why the rest were skipped. */

@@ -1,9 +1,8 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { probePort } from '../../../src/host/probe-port.js';
-import { parseAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
-import type { InventoryStore, TikvInventory } from '../inventory.js';
+import { getClientAddress, type InventoryStore, type TikvInventory } from '../inventory.js';
 import { isResponding } from '../state/lookup.js';
 import type { ClientPort, Reachability, Store } from '../state.js';
 import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
@@ -92,16 +91,15 @@ function queryStatusPort(
 
 function queryClientPort(
   { requestMs, clock, ports, goodForMs, retryWaitMs }: StorePortOptions,
-  { name, address, statusAddress }: InventoryStore,
+  store: InventoryStore,
   signal?: AbortSignal,
 ): Reading<ClientPort> | Promise<Reading<ClientPort>> {
   const query = async () => {
-    const target = parseAddress(resolveReachableAddress(address, statusAddress));
-    const endpoint = await probePort(target, { timeoutMs: requestMs, signal });
-    return known(endpoint, { at: instant(clock()), source: `${name} client port` });
+    const endpoint = await probePort(getClientAddress(store), { timeoutMs: requestMs, signal });
+    return known(endpoint, { at: instant(clock()), source: `${store.name} client port` });
   };
   return ports.query({
-    port: `client ${address}`,
+    port: `client ${store.address}`,
     query,
     isOpen: ({ kind }) => kind === 'open',
     goodForMs,

@@ -118,7 +118,7 @@ async function openObserver(
   });
   const { requestMs, sampleMs } = profile.watch;
   const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, HOST_QUERY_TIMEOUT_MS) };
-  const openOn: FleetObserverOptions['openObserver'] = (inventory, ports, clusterId) => {
+  const openOn: FleetObserverOptions['openObserver'] = (inventory, kept, clusterId) => {
     const readClients = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
     const units = mapNodesToUnits(inventory, known);
@@ -149,7 +149,7 @@ async function openObserver(
       isOnDemand,
       clock: now,
       access: access.current,
-      ports,
+      ...kept,
       pollingBudget: computePollingBudget(profile, {
         members: inventory.pd.length,
         stores: inventory.stores.length,

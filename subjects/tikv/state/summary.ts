@@ -7,6 +7,7 @@ import { describeReachability, formatRegionsHave } from './format.js';
 import { doesRespond, getTimings, isNotRunning, isResponding } from './lookup.js';
 import { describePdMembers, getPdMajority, isUnchecked, listMembersInQuorum } from './pd-quorum.js';
 import { getPdStoreView } from './pd-store-view.js';
+import { summarizeReads } from './reads.js';
 import { describeSchedulingBlocker, listForeignSchedulers, listSchedulingBlockers } from './scheduler-config.js';
 import { isDrained } from './trends.js';
 import { describeMixedVersions } from './versions.js';
@@ -25,7 +26,7 @@ export function summarizeTikvState(state: TikvState): readonly string[] {
     formatPdLine(state),
     formatRegionsLine(state),
     formatLeadersLine(state),
-    formatProbeLine(state),
+    formatClientsLine(state),
     ...formatSignalsLine(state),
     ...formatUnavailableLine(state),
   ];
@@ -122,7 +123,7 @@ function formatRegionsLine({ health: { regions, leadership } }: TikvState): stri
     return `regions: unknown${leadership.known ? ` (${total.known ? '' : total.reason})` : ''}`;
   const count = (reading: Reading<number>) => formatReading(reading, String);
   return (
-    `regions: ${count(regions.total)}, with a leader: ${count(regions.withLeader)}, with a pending peer: ` +
+    `regions, as PD reports them: ${count(regions.total)}, with a leader: ${count(regions.withLeader)}, with a pending peer: ` +
     `${count(regions.pendingPeer)}, with a down peer: ${count(regions.downPeer)}, missing a peer: ${count(regions.missingPeer)}`
   );
 }
@@ -151,7 +152,14 @@ function formatLeadersLine(state: TikvState): string {
   return `leaders: ${[...named.slice(0, 2 * MAX_STORES_SHOWN), ...(groupedValue === null ? [] : [rest])].join(', ')}`;
 }
 
-function formatProbeLine(state: TikvState): string {
+/** A probe is opt-in, so its absence is mentioned only if nothing else says what clients get. */
+function formatClientsLine(state: TikvState): string {
+  const reads = summarizeReads(state);
+  if (reads === null) return describeProbe(state);
+  return isUnavailable(state.health.probe) ? reads : `${describeProbe(state)}; ${reads}`;
+}
+
+function describeProbe(state: TikvState): string {
   const { probe } = state.health;
   const clients = summarizeClients(state);
   if (clients !== null) return clients;

@@ -34,7 +34,7 @@ describe('a cluster without host access', () => {
     expect(lines[0]).toBe('4 of 4 stores Up, PD ok');
     expect(lines.at(-1)).toBe('hosts: Medic has no access, so it cannot query the process status');
     expect(lines.some((line) => line.startsWith('tikv-'))).toBe(false);
-    expect(lines).toContain('probe: not available: Medic does not write test keys to prod');
+    expect(lines).toContain('test reads: 12 sampled regions served, by 4 stores');
   });
 
   it('runs every ticket-opening health check except the write probe', () => {

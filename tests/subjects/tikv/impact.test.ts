@@ -24,7 +24,7 @@ const LAB = createTikvSubject({ name: 'lab', manager: LABCTL, clientData: 'probe
 const FLEET = createFleetTikv({ name: 'prod', units: () => [], hosts: [] });
 const NO_ACCESS = unavailableGap('no access', { at: AT, source: 'test' });
 
-/** A routine sample of a real cluster: no probe, no hosts and no list of regions. */
+/** A routine sample of a real cluster: no test reads, probe, hosts or list of regions. */
 function fromOutside(): TikvState {
   const { health, ...rest } = healthy();
   const copies = fact({ fewestVoters: 3, mostVoters: 3, leadersOn: [[]] });
@@ -33,6 +33,7 @@ function fromOutside(): TikvState {
     placement: NO_RESPONSE,
     health: {
       ...health,
+      reads: NO_ACCESS,
       probe: NO_ACCESS,
       scheduling: { ...health.scheduling, copies },
       stores: health.stores.map((store) => ({ ...store, witness: NO_ACCESS })),
@@ -78,6 +79,14 @@ describe('the impact on TiKV', () => {
     const { clients, quorum, tiles } = readHealth(FLEET, fromOutside());
     expect([clients.tone, quorum.tone]).toEqual(['unknown', 'ok']);
     expect(new Set(Object.values(tiles))).toEqual(new Set(['ok Up', 'ok Leader']));
+  });
+
+  it('says that test reads succeed, unless regions outside the sample may have lost their majority', () => {
+    const outside = fromOutside();
+    const served = { ...outside, health: { ...outside.health, reads: healthy().health.reads } };
+    const one = disconnect(served, 2);
+    const tones = [served, one, disconnect(one, 3)].map((state) => readHealth(FLEET, state).clients.tone);
+    expect(tones).toEqual(['ok', 'ok', 'bad']);
   });
 
   it("estimates the margin from PD's counts if the regions are not listed", () => {

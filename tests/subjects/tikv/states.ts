@@ -136,6 +136,7 @@ export function healthy(changes: Partial<ClusterHealth> = {}): TikvState {
         downPeer: fact(0),
         missingPeer: fact(0),
       },
+      reads: fact({ served: 12, servingStores: 4 }),
       probe: fact({
         regionsOk: 24,
         regionsFailed: 0,

@@ -183,9 +183,9 @@ describe('the summary', () => {
       '3 of 4 stores Up, PD ok, 6 regions have a pending peer',
       'tikv-2: PD reports Disconnected, heartbeat 11 s ago, 0 leaders, 6 pending peers; status port: connection refused; host: exited with code 137, no stop was requested',
       'PD: leader pd-1; pd-0 in quorum, pd-1 in quorum, pd-2 in quorum',
-      'regions: 24, with a leader: 24, with a pending peer: 6, with a down peer: 0, missing a peer: 0',
+      'regions, as PD reports them: 24, with a leader: 24, with a pending peer: 6, with a down peer: 0, missing a peer: 0',
       'leaders: tikv-2 0, 6 each on 3 other stores',
-      'probe: 24 of 24 regions served, p99 9 ms',
+      'probe: 24 of 24 regions served, p99 9 ms; test reads: 12 sampled regions served, by 4 stores',
     ]);
   });
 
