@@ -344,6 +344,8 @@ export interface FailedReads {
   readonly errors: Readonly<Record<string, number>>;
   /** The IDs of a few of the regions. */
   readonly examples: readonly string[];
+  /** Set if this one store fails all of them, as when it keeps its leaders but is too busy to serve. */
+  readonly store?: string;
 }
 
 export interface UnreachedStores {

@@ -7,7 +7,9 @@ import type { TikvCheck } from './define.js';
 
 export const REGIONS_SERVE_READS = 'regions-serve-reads';
 
-const ADVICE =
+const STORE_ADVICE =
+  'One store fails these reads. Check its disk, its CPU and its tikv.log, and consider evicting its leaders.';
+const CLUSTER_ADVICE =
   "Do not go by PD's leaders: it keeps showing a region's last one. Check that the stores reach each other on their client ports, and search tikv.log for why they elect no leader or refuse reads.";
 
 /**
@@ -31,7 +33,8 @@ export const regionsServeReadsCheck: TikvCheck = {
     const result = { ...unknown, known: true, asOf: reads.observedAt };
     if (failed && outlastsElection(state, failed)) {
       const message = `reads are failing on ${countFailedRegions(reads.value, failed)} (${describeReadErrors(failed)})`;
-      return { ...result, broken: [{ target: 'cluster', severity: 'critical', message, advice: ADVICE }] };
+      const source = failed.store ? { advice: STORE_ADVICE, involves: [failed.store] } : { advice: CLUSTER_ADVICE };
+      return { ...result, broken: [{ target: 'cluster', severity: 'critical', message, ...source }] };
     }
     if (failed) return unknown;
     return lost ? explainIfPortsFail(unknown, areAllPortsFailing(state, lost.stores)) : result;

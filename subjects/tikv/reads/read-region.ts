@@ -10,7 +10,13 @@ export type RegionRead =
   /** `route` has the peer that served, and the epoch that it accepted. */
   | { readonly kind: 'served'; readonly route: Route }
   /** The stores answered, and none served. If they doubt the route, the region may only have moved or merged. */
-  | { readonly kind: 'failed'; readonly error: string; readonly isRouteDoubted: boolean }
+  | {
+      readonly kind: 'failed';
+      readonly error: string;
+      readonly isRouteDoubted: boolean;
+      /** The store that gave the error, unless all of them only said that they are not the leader. */
+      readonly storeId?: string;
+    }
   /** The region may be serving on one of these stores, from which Medic got no answer. */
   | { readonly kind: 'unreached'; readonly storeIds: readonly string[] };
 
@@ -65,7 +71,9 @@ const findFirst = <T>(all: readonly Promise<T | null>[]): Promise<T | null> =>
 
 /** Only the stores' own answers show that a region fails. Silence alone may be Medic's network. */
 function judgeFailure(attempts: ReadonlyMap<string, Attempt>, { wasEverReached }: ReadOptions): RegionRead {
-  const errors = [...attempts.values()].filter((attempt) => attempt.kind === 'error');
+  const errors = [...attempts].flatMap(([storeId, attempt]) =>
+    attempt.kind === 'error' ? { ...attempt, storeId } : [],
+  );
   const silent = [...attempts].flatMap(([storeId, { kind }]) => (kind === 'unreached' ? storeId : []));
   const silentLeaders = silent.filter((storeId) => errors.some(({ leader }) => leader?.storeId === storeId));
   if (silentLeaders.length > 0) return { kind: 'unreached', storeIds: silentLeaders };
@@ -73,10 +81,6 @@ function judgeFailure(attempts: ReadonlyMap<string, Attempt>, { wasEverReached }
   // A store that is cut off knows no leader, while a majority that Medic has no access to may have one.
   const hidden = silent.filter((storeId) => !wasEverReached(storeId));
   if (hidden.length > 0 && errors.length <= silent.length) return { kind: 'unreached', storeIds: hidden };
-  const kinds = errors.map(({ error }) => error);
-  return {
-    kind: 'failed',
-    error: kinds.find((error) => error !== 'not_leader') ?? 'not_leader',
-    isRouteDoubted: kinds.some((error) => ROUTE_ERRORS.includes(error)),
-  };
+  const { error, storeId } = errors.find((one) => one.error !== 'not_leader') ?? { error: 'not_leader' };
+  return { kind: 'failed', error, storeId, isRouteDoubted: errors.some((one) => ROUTE_ERRORS.includes(one.error)) };
 }

@@ -98,28 +98,32 @@ function summarize(
   round: readonly SampledRegion[],
   { access, targets }: Pick<RoundOptions, 'access' | 'targets'>,
 ): TestReads {
+  const getName = (id: string) => targets.get(id)?.name ?? `store-${id}`;
   const servedBy = round.flatMap(({ last }) => (last?.kind === 'served' ? last.route.leader.storeId : []));
   const silent = [...new Set(regions.flatMap(({ last }) => (last?.kind === 'unreached' ? last.storeIds : [])))];
   function describeSilent(wasReached: boolean): UnreachedStores | undefined {
     const ids = silent.filter((id) => access.reached.has(id) === wasReached);
-    const stores = ids.map((id) => targets.get(id)?.name ?? `store-${id}`);
+    const stores = ids.map(getName);
     return ids[0] ? { stores, why: `${stores[0]}: ${access.silent.get(ids[0])?.why ?? 'no answer'}` } : undefined;
   }
   return {
     served: servedBy.length,
     servingStores: new Set(servedBy).size,
-    failed: summarizeFailures(regions),
+    failed: summarizeFailures(regions, getName),
     lost: describeSilent(true),
     neverReached: describeSilent(false),
   };
 }
 
 /** A route that the stores doubt counts only once PD has confirmed it, because regions move and merge all the time. */
-function summarizeFailures(regions: readonly SampledRegion[]): TestReads['failed'] {
+function summarizeFailures(
+  regions: readonly SampledRegion[],
+  getName: (storeId: string) => string,
+): TestReads['failed'] {
   const failures = regions
     .flatMap(({ route, last, readAtMs, failingSinceMs = readAtMs, listedAtMs }) =>
       last?.kind === 'failed' && (!last.isRouteDoubted || listedAtMs > failingSinceMs)
-        ? { id: route.regionId, error: last.error, forMs: readAtMs - failingSinceMs }
+        ? { id: route.regionId, error: last.error, storeId: last.storeId, forMs: readAtMs - failingSinceMs }
         : [],
     )
     .sort((a, b) => b.forMs - a.forMs);
@@ -127,5 +131,7 @@ function summarizeFailures(regions: readonly SampledRegion[]): TestReads['failed
   const errors: Record<string, number> = {};
   for (const { error } of failures) errors[error] = (errors[error] ?? 0) + 1;
   const examples = failures.slice(0, MAX_EXAMPLES).map(({ id }) => id);
-  return { regions: failures.length, longestMs: failures[0].forMs, errors, examples };
+  const [storeId, ...others] = new Set(failures.map((failure) => failure.storeId));
+  const store = storeId && others.length === 0 ? getName(storeId) : undefined;
+  return { regions: failures.length, longestMs: failures[0].forMs, errors, examples, store };
 }

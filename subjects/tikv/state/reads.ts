@@ -16,10 +16,10 @@ export function outlastsElection(state: TikvState, { longestMs }: FailedReads): 
 export const countFailedRegions = ({ served }: TestReads, { regions }: FailedReads): string =>
   `${regions} of ${formatCountWithNoun(served + regions, 'sampled region')}`;
 
-/** Such as `12 not_leader; for example, region 14, 22`. */
-export function describeReadErrors({ errors, examples }: FailedReads): string {
+/** Such as `3 timeout from kv-1:20160; region IDs include 14, 22, 30`. */
+export function describeReadErrors({ errors, examples, store }: FailedReads): string {
   const kinds = Object.entries(errors).map(([kind, count]) => `${count} ${kind}`);
-  return `${kinds.join(', ')}; for example, region ${examples.join(', ')}`;
+  return `${kinds.join(', ')}${store ? ` from ${store}` : ''}; region IDs include ${examples.join(', ')}`;
 }
 
 /** Summarises the test reads in one line. Returns `null` for a state that an earlier version saved. */

@@ -186,6 +186,16 @@ describe('regions that PD shows with a leader, but that serve nothing', () => {
     });
   });
 
+  it('name the store if one leader fails them all', async () => {
+    const tikv = await start();
+    const isLeader = (store: number, id: number) => tikv.regions.some((one) => one.id === id && one.leader === store);
+    tikv.override = (store, id) =>
+      store === 2 && isLeader(store, id) ? { region_error: { server_is_busy: {} } } : undefined;
+    const { reads, violations } = await (await watch(tikv))(25);
+    expect(reads).toMatchObject({ served: 9, failed: { errors: { server_is_busy: 3 }, store: expect.any(String) } });
+    expect(violations).toMatchObject([{ involves: [reads?.failed?.store] }]);
+  });
+
   it('count if the stores do not have them, once PD has confirmed that they should', async () => {
     const tikv = await start();
     const sample = await watch(tikv);

@@ -4,7 +4,7 @@ import { correlate } from '../../../../src/domain/dispatch/correlation.js';
 import { REGIONS_SERVE_READS } from '../../../../subjects/tikv/checks/reads.js';
 import type { TikvState } from '../../../../subjects/tikv/state.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
-import { AT, fact, healthy, pdStore, REFUSED, secondsAgo, withStore } from '../states.js';
+import { AT, fact, healthy, pdStore, REFUSED, reach, secondsAgo, withStore } from '../states.js';
 
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
 const failed = { regions: 6, longestMs: 30_000, errors: { not_leader: 6 }, examples: ['14'] };
@@ -45,6 +45,12 @@ describe('failing reads', () => {
     expect(listCriticalTickets(withDeadStores(FAILING, 0, 1, 2))).toEqual([
       expect.arrayContaining(['store-reachable', REGIONS_SERVE_READS]),
     ]);
+  });
+
+  it('share the ticket of the one store that fails them', () => {
+    const state = healthy({ reads: fact({ served: 6, servingStores: 2, failed: { ...failed, store: 'tikv-1' } }) });
+    const slow = withStore(state, 'tikv-1', { reach: reach({ kind: 'silent', afterMs: 900, connected: true }) });
+    expect(listCriticalTickets(slow)).toEqual([[REGIONS_SERVE_READS, 'store-reachable']]);
   });
 
   it('are not explained by one lost store, whose page would then stand in for theirs', () => {
