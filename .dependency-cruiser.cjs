@@ -123,6 +123,12 @@ module.exports = {
       '^(workflows|src/domain)/',
       '(^|/)node_modules/@temporalio/(workflow|common)/',
     ]),
+    forbid(
+      'frozen-ticket-has-one-entry',
+      "Today's code shares nothing with the frozen ticket.",
+      { pathNot: '^workflows/ticket-entry\\.ts$' },
+      { path: '^workflows/frozen/' },
+    ),
     allowOnly('contract-below-workflows', 'The contracts hold data only.', '^workflows/(activity-)?contract\\.ts$', [
       '^workflows/contract\\.ts$',
       '^src/domain/',

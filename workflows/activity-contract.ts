@@ -43,7 +43,6 @@ import type { PublicationProgress } from '../src/domain/lasting/publication.js';
 import type { Impact } from '../src/domain/monitor/health.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Severity, Violation } from '../src/domain/monitor/violation.js';
-import type { EarlierPage } from '../src/domain/old/told.js';
 import type { PageFacts, PageReason, RecordEntry } from '../src/domain/paging/decide.js';
 import type { PageWords } from '../src/domain/paging/facts.js';
 import type { Section } from '../src/domain/render/card.js';
@@ -226,7 +225,7 @@ export interface TicketNotice {
   readonly isRepeat?: boolean;
   /** Only a ticket run that began on version 0.5 or earlier sets this and `earlierPage`. */
   readonly alertCover?: 'paged' | 'routed';
-  readonly earlierPage?: EarlierPage;
+  readonly earlierPage?: 'same-fault' | 'attended' | 'denied';
   readonly findings?: Notification['findings'];
 }
 

@@ -7,5 +7,5 @@ export { patrol } from './monitor.js';
 export { notice } from './notice.js';
 export { question } from './question.js';
 export { relay } from './relay.js';
-export { ticket } from './ticket/ticket.js';
+export { ticket } from './ticket-entry.js';
 export { workerHeartbeat } from './worker-heartbeat.js';

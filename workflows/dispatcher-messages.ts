@@ -25,9 +25,11 @@ export type WaitingMessage =
 
 export function registerDispatcherHandlers(context: DispatcherContext, waiting: WaitingMessage[]): void {
   const { get, update, now } = context;
-  const handlers = new Handlers(({ message, reason }) =>
-    update((dispatcher) => ({ ...dispatcher, refused: `${now()} the signal ${message} was rejected: ${reason}` })),
-  );
+  const handlers = new Handlers({
+    hasUncheckedHistories: true,
+    onRejected: ({ message, reason }) =>
+      update((dispatcher) => ({ ...dispatcher, refused: `${now()} the signal ${message} was rejected: ${reason}` })),
+  });
   handlers.signal(MESSAGES.report, {
     shapes: [payloads.report],
     // Earlier versions took a report without `watch` for a closure, and their histories must replay.

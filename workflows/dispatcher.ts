@@ -58,9 +58,8 @@ import { registerDispatcherHandlers, type WaitingMessage } from './dispatcher-me
 import { closeExpiredWindows, filterSuppressedViolations, waitUntilWokenOrWindowEnds } from './maintenance.js';
 import { createMemoWriter } from './memo.js';
 import { DISPATCHER_LISTS, dropLeftovers } from './messages/leftovers.js';
-import { getCorrelationRules } from './old/correlation.js';
 import { followOwner } from './on-owner.js';
-import { hasPatch } from './patches.js';
+import { getCorrelationRules, hasPatch } from './patches.js';
 import { restartClosed, startTicket } from './reopen-ticket.js';
 import { signalWorkflow } from './signal-workflow.js';
 
@@ -91,7 +90,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
   const show = () => {
     setCurrentDetails(describeDispatcher(state));
     const holds: DispatcherHolds = { back: state.frozen !== null || getMaintenanceState(state).open.length > 0 };
-    list(holds);
+    if (hasPatch('told-to-lists')) list(holds);
   };
   const update = (change: (dispatcher: DispatcherState) => DispatcherState) => {
     state = change(state);

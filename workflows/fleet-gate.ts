@@ -115,7 +115,7 @@ export async function fleetGate(input: GateInput): Promise<void> {
 }
 
 function registerHandlers(gate: Gate): void {
-  const handlers = new Handlers((rejection) => gate.reject(rejection));
+  const handlers = new Handlers({ hasUncheckedHistories: true, onRejected: (rejection) => gate.reject(rejection) });
   handlers.update(MESSAGES.lease, {
     shapes: [payloads.slot, payloads.limits],
     handle: (request: SlotRequest, limits: FleetLimits) =>

@@ -19,7 +19,7 @@ import { catchActivityFailure, queryActivities } from './activity-options.js';
 import type { DispatcherContext } from './dispatcher-context.js';
 import { authoriseReopening, isAuthorisationRequired } from './freeze.js';
 import { createRefusal } from './messages/handlers.js';
-import { getCorrelationRules } from './old/correlation.js';
+import { getCorrelationRules } from './patches.js';
 
 export function refuseMisshapen({ get }: DispatcherContext, request: MaintenanceRequest): void {
   const fault = validateMaintenanceRequest(request, getMaintenanceState(get()));

@@ -1,5 +1,4 @@
 import { upsertMemo } from '@temporalio/workflow';
-import { hasPatch } from './patches.js';
 
 /**
  * Creates a writer for a Temporal memo, which ticket lists can read without querying the workflow. Querying hundreds of
@@ -9,7 +8,7 @@ export function createMemoWriter(name: string): (value: object) => void {
   let written = '';
   return (value) => {
     const text = JSON.stringify(value);
-    if (text === written || !hasPatch('told-to-lists')) return;
+    if (text === written) return;
     written = text;
     upsertMemo({ [name]: value });
   };

@@ -2,7 +2,6 @@
 import { type Incident, toSigns } from '../../src/domain/fleet/incident.js';
 import { getTicketSubject, type TicketId } from '../../src/domain/ids.js';
 import { SIGNS } from '../../src/domain/old/pages.js';
-import type { EarlierPage } from '../../src/domain/old/told.js';
 import type { Cover } from '../../src/domain/paging/decide.js';
 import { shortHash } from '../../src/domain/text/short-hash.js';
 import type { TicketNotice } from '../../workflows/activity-contract.js';
@@ -19,7 +18,7 @@ const COVERS = {
   'same-fault': 'page',
   attended: 'answer',
   denied: 'denial',
-} as const satisfies Record<EarlierPage, Cover['by']>;
+} as const satisfies Record<NonNullable<TicketNotice['earlierPage']>, Cover['by']>;
 
 export async function findOldCover(deps: CoverDeps, notice: TicketNotice): Promise<Cover> {
   const { incident, alertCover, earlierPage } = notice;

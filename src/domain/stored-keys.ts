@@ -40,10 +40,18 @@ function translateTicket<T>(ticket: Partial<Pick<Ticket, 'pending' | 'permits' |
 
 export const toStoredTicket = (ticket: Ticket): StoredTicket => translateTicket(ticket, store);
 export const fromStoredTicket = (stored: StoredTicket): Ticket => translateTicket(stored, load);
-/** Tickets that older versions pass on through continue-as-new have no progress state or list of causes. */
+/**
+ * Reads the ticket that an earlier workflow run has passed on, which may have run on the frozen code. The oldest have no
+ * progress state or list of causes. One of version 0.3 may be waiting for an upstream service, which no ticket does now.
+ */
 export const resumeTicket = (carried: StoredTicket): Ticket => {
-  const { progress = INITIAL_PROGRESS, causes = [] } = carried;
-  return { ...fromStoredTicket(carried), progress, causes };
+  const { progress = INITIAL_PROGRESS, causes = [], upstream } = carried;
+  return {
+    ...fromStoredTicket(carried),
+    progress,
+    causes,
+    ...(upstream && { upstream: { ...upstream, state: 'over' } }),
+  };
 };
 export const fromStoredPlan = <T extends { readonly basis: unknown }>(stored: T): Plan<T> =>
   load(stored, 'approvalFacts', 'basis');

@@ -118,7 +118,7 @@ async function listMcpTools(): Promise<string[]> {
  */
 function listPatchIds(): string[] {
   const calls = readFileSync(WORKFLOW_BUNDLE, 'utf8').matchAll(
-    /\.(?:patched|hasPatch|deprecatePatch)\)\(['"]([\w-]+)['"]\)/g,
+    /\b(?:patched|hasPatch|deprecatePatch)\)?\(['"]([\w-]+)['"]\)/g,
   );
   return [...calls].map(([, id]) => id ?? '');
 }

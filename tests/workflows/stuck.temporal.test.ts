@@ -1,5 +1,3 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { findStuckWorkflows } from '../../app/client/stuck-workflows.js';
 import { createTicketRepository } from '../../app/client/ticket-repository.js';
@@ -11,6 +9,7 @@ import { MESSAGES } from '../../workflows/contract.js';
 import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
+import { editBundle } from './edited-bundle.js';
 import { createLampPlan } from './relayed-ticket.js';
 import { ticketInput } from './ticket-double.js';
 import { type TicketHandle, waitForApprovalRequest, waitForPhase } from './ticket-run.js';
@@ -44,14 +43,7 @@ it.concurrent(
 );
 
 /** Writes a workflow bundle that cannot replay the start of a rollback. */
-function buildIncompatibleBundle(): string {
-  const path = join(createTemporaryFolder(), 'workflow-bundle.js');
-  writeFileSync(
-    path,
-    readFileSync(workflowBundlePath(), 'utf8').replace(/\(0,\s*\w+\.hasPatch\)\('undo-runs-inverses'\)/, 'false'),
-  );
-  return path;
-}
+const buildIncompatibleBundle = (): string => editBundle([/^ {4}if \(!ran \|\| !permit\)$/m, 'if (true)']);
 
 /** The value of `TIMEOUT_TYPE_START_TO_CLOSE` in Temporal's API. */
 const START_TO_CLOSE = 1;

@@ -14,13 +14,14 @@ import { MESSAGES } from '../../workflows/contract.js';
 import { createTemporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
+import { editBundle, FROZEN_TICKETS, withoutPatch } from './edited-bundle.js';
 import { createActivityCalls, createMockActivities, ticketInput } from './ticket-double.js';
 import { queryStatus, type TicketHandle, waitForPhase } from './ticket-run.js';
 
 const temporal = withTemporal();
 
-/** Matches the line in the bundle where a ticket starts waiting for approval. */
-const APPROVAL_WAIT_LINE = /^ *if \(!openUntil\).*$/gm;
+/** Matches the line in the bundle where today's ticket starts waiting for approval. The frozen one's is indented more. */
+const APPROVAL_WAIT_LINE = /^ {4}if \(!openUntil\).*$/gm;
 /**
  * Matches the expression that loads the Temporal SDK in the workflow bundle. The test copies it into the code that it
  * injects, because the surrounding module might not import the SDK.
@@ -33,26 +34,15 @@ function buildNextBundle(more: (sdk: string) => string): string {
   expect(bundle.match(APPROVAL_WAIT_LINE)).toHaveLength(1);
   const [sdk = ''] = SDK_IMPORT.exec(bundle) ?? [];
   expect(sdk).not.toBe('');
-  const path = join(createTemporaryFolder(), 'workflow-bundle.js');
-  writeFileSync(
-    path,
-    bundle.replace(APPROVAL_WAIT_LINE, (line) => `${more(sdk)}\n${line}`),
-  );
-  return path;
+  return editBundle([APPROVAL_WAIT_LINE, `${more(sdk)}\n$&`]);
 }
 
-/** Builds the workflows as they were before a patch, and so before the baseline that implies it. */
-function buildBundleWithout(patch: string): string {
-  let bundle = readFileSync(workflowBundlePath(), 'utf8');
-  for (const id of [patch, 'ticket-baseline-1', 'ticket-baseline-2', 'ticket-baseline-3']) {
-    const call = new RegExp(`\\(0,\\s*\\w+\\.(?:patched|hasPatch)\\)\\('${id}'\\)`, 'g');
-    expect(bundle.match(call)).not.toBeNull();
-    bundle = bundle.replace(call, 'false');
-  }
-  const bundlePath = join(createTemporaryFolder(), 'workflow-bundle.js');
-  writeFileSync(bundlePath, bundle);
-  return bundlePath;
-}
+/** Builds the ticket as it was before a patch, and so before the baselines that imply it. */
+const buildBundleWithout = (patch: string): string =>
+  editBundle(
+    FROZEN_TICKETS,
+    ...[patch, 'ticket-baseline-1', 'ticket-baseline-2', 'ticket-baseline-3'].map(withoutPatch),
+  );
 
 describe('an upgrade while a ticket waits for approval', () => {
   it('is refused if the new code diverges on replay, and continues the ticket if the change is patched', async () => {
@@ -134,7 +124,7 @@ describe('an upgrade while a ticket waits for approval', () => {
   });
 
   it('works alongside workers of the previous version, which leave tickets they cannot replay to the others', async () => {
-    const bundlePath = buildBundleWithout('told-to-lists');
+    const bundlePath = editBundle(FROZEN_TICKETS);
     const counts = createActivityCalls();
     const activities = createMockActivities(counts);
     const input = ticketInput();

@@ -21,7 +21,7 @@ interface Message<Args extends unknown[], Result> {
 }
 
 interface Signal<Args extends unknown[]> extends Message<Args, void> {
-  /** Whether version 0.3.0 or earlier acted on this malformed data, as a replay then must. By default it did. */
+  /** Narrows {@link HandlerOptions.hasUncheckedHistories} to the malformed data that was acted on. */
   readonly wasAccepted?: (...args: Partial<Args>) => boolean;
 }
 
@@ -39,6 +39,15 @@ export interface Rejection {
   readonly reason: string;
 }
 
+interface HandlerOptions {
+  /** A signal has no reply, so this must show the rejection where its sender will look. */
+  readonly onRejected?: (rejection: Rejection) => void;
+  /** Called for each message that has entered the history. */
+  readonly onRecorded?: () => void;
+  /** Set if this code replays histories of version 0.3.0 or earlier, which acted on malformed signals. */
+  readonly hasUncheckedHistories?: true;
+}
+
 export const createRefusal = (type: string, message: string): ApplicationFailure =>
   ApplicationFailure.create({ type, message, nonRetryable: true });
 
@@ -50,22 +59,16 @@ const MAX_DEPTH = 32;
  * handler would fail each later task of the workflow. A handler therefore sees only data of the declared shape.
  */
 export class Handlers {
-  /**
-   * @param onRejected - A signal has no reply, so this must show the rejection where its sender will look.
-   * @param onRecorded - Called for each message that has entered the history.
-   */
-  constructor(
-    private readonly onRejected: (rejection: Rejection) => void = () => {},
-    private readonly onRecorded: () => void = () => {},
-  ) {}
+  constructor(private readonly options: HandlerOptions = {}) {}
 
   signal<Args extends unknown[]>(name: string, signal: Signal<Args>): void {
     const { handle, wasAccepted = () => true } = signal;
+    const mustReplay = (args: Args) =>
+      this.options.hasUncheckedHistories && wasAccepted(...args) && !hasPatch('messages-are-checked');
     const receive = async (...args: Args) => {
-      this.onRecorded();
+      this.options.onRecorded?.();
       const fault = findFault(signal, args);
-      if (fault && (!wasAccepted(...args) || hasPatch('messages-are-checked')))
-        return this.reject({ message: name, reason: fault });
+      if (fault && !mustReplay(args)) return this.reject({ message: name, reason: fault });
       try {
         await handle(...args);
       } catch (error) {
@@ -85,7 +88,7 @@ export class Handlers {
     };
     // This must not await the handler, because a later reply would change the order of the commands in a replay.
     const receive = (...args: Args) => {
-      this.onRecorded();
+      this.options.onRecorded?.();
       try {
         if (showsRejection) check(...args);
         return handle(...args);
@@ -100,7 +103,7 @@ export class Handlers {
   /** Call this last, because the default handler receives every signal that has no handler yet. */
   rejectOtherSignals(): void {
     setDefaultSignalHandler((name) => {
-      this.onRecorded();
+      this.options.onRecorded?.();
       this.reject({
         message: name.slice(0, MAX_NAME_LENGTH),
         reason: 'this workflow has no signal with this name; choose one of the signals listed in the Temporal UI',
@@ -110,7 +113,7 @@ export class Handlers {
 
   private reject(rejection: Rejection): void {
     log.warn(`rejected the message ${rejection.message}: ${rejection.reason}`);
-    this.onRejected(rejection);
+    this.options.onRejected?.(rejection);
   }
 }
 

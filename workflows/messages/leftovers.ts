@@ -1,33 +1,10 @@
 import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
 import type { GateState } from '../../src/domain/fleet/state.js';
-import type { ViolationUpdate } from '../contract.js';
 import { hasPatch } from '../patches.js';
 import { page, slot, texts, ticket, time, trackedTicket, violation } from './payloads.js';
 import { listOf, number, objectOf, type Shape, text } from './shape.js';
 
-/*
- * Up to version 0.3.0, workflows acted on some malformed messages. This file says which ones, so that those histories
- * replay, and removes what the messages left behind.
- */
-
-const hasTexts = (data: unknown, fields: readonly string[]): boolean =>
-  fields.every((field) => typeof Reflect.get(Object(data), field) === 'string');
-
-export const wasAcceptedWith =
-  (...fields: readonly string[]) =>
-  (data: unknown): boolean =>
-    hasTexts(data, fields) || !hasPatch('malformed-signals-are-rejected');
-
-export const wasRetryAccepted = (data: unknown): boolean =>
-  hasPatch('retry-starts-over') && typeof data === 'object' && hasTexts({ by: '', text: '', ...data }, ['by', 'text']);
-
-export function wasSightingAccepted(data?: ViolationUpdate): boolean {
-  const fields = ['invariant', 'fingerprint', 'severity', 'message', 'since'];
-  const isList = (list: unknown) => Array.isArray(list) && list.every((one) => hasTexts(one, fields));
-  if (data?.mergeInto) return typeof data.mergeInto === 'string';
-  if (data?.refreshed) return isList(data.refreshed);
-  return typeof data?.at === 'string' && !Number.isNaN(Date.parse(data.at)) && [data.added, data.cleared].every(isList);
-}
+/* Up to version 0.3.0, the dispatcher and the gate acted on malformed messages. This file removes what those left. */
 
 type ListShapes<State> = { readonly [List in keyof State]?: Shape };
 

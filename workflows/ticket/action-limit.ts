@@ -1,5 +1,4 @@
 import { getPolicyActionName, type Step } from '../../src/domain/approval/proposal.js';
-import { hasPatch } from '../patches.js';
 import type { TicketRun } from './run.js';
 
 /**
@@ -16,7 +15,7 @@ export function isNewAction({ ticket }: TicketRun, step: Step, earlier: readonly
   const action = getPolicyActionName(step.action);
   const isRepeat =
     action !== null && earlier.some((other) => !other.isCheck && getPolicyActionName(other.action) === action);
-  return !(isRepeat && hasPatch('one-repair-is-one-act'));
+  return !isRepeat;
 }
 
 export function checkActionLimit(run: TicketRun, steps: readonly Step[]): string | null {

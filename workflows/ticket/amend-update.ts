@@ -1,7 +1,6 @@
 import { condition } from '@temporalio/workflow';
 import type { Amendment, AmendmentResult } from '../../src/domain/approval/amendment.js';
 import { checkAssistantTurn } from '../../src/domain/approval/assistant.js';
-import { hasPatch } from '../patches.js';
 import { BUSY, checkProposalPending, type Refusal, toApplicationFailure } from './decisions.js';
 import type { Inbox, PendingAmendment } from './inbox.js';
 import { checkOwnPlan, getOwnPlanSlot } from './own-plan.js';
@@ -21,7 +20,6 @@ function checkAmendable(run: TicketRun, inbox: Inbox, amendment: Amendment): Ref
 export async function handleAmendment(run: TicketRun, inbox: Inbox, amendment: Amendment): Promise<AmendmentResult> {
   const pendingAmendment: PendingAmendment = {
     asked: amendment,
-    isWeighed: hasPatch('amendments-are-weighed'),
     isOwnPlan: getOwnPlanSlot(run) !== undefined,
     answer: null,
   };

@@ -5,7 +5,6 @@ import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js'
 import { proposalId } from '../../src/domain/ids.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
-import { hasPatch } from '../patches.js';
 import type { Inbox, PendingAmendment } from './inbox.js';
 import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
@@ -35,7 +34,7 @@ export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment
   const past: PastProposal = { number, title: own.title, by, cause: old.cause, ruling: null, end: null, note: '' };
   const { isOwnPlan } = proposals.find((earlier) => earlier.number === old.number) ?? {};
   const changes = steps.filter((step) => step.kind === 'change');
-  const isTyped = old.probe && changes.length === steps.length && hasPatch('amended-changes-roll-back');
+  const isTyped = old.probe && changes.length === steps.length;
   run.updateState({
     proposals: [
       ...proposals,

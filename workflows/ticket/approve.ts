@@ -13,8 +13,6 @@ import { MAX_NOTE_LENGTH } from '../../src/domain/ticket/interventions.js';
 import { hasUnexplainedSymptoms } from '../../src/domain/ticket/reopening.js';
 import { judgePlan, type PlanVerdict, WITHDRAWALS } from '../../src/domain/ticket/standing-plan.js';
 import type { PendingProposal, Ticket } from '../../src/domain/ticket/ticket.js';
-import { askAgainInNextRun, judgeOldPlan } from '../old/standing-plan.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import { amendPending } from './amend.js';
 import { authoriseAmendment } from './authorise-amendment.js';
 import { authoriseDecision, formatApprovers, getDecisionDetails } from './authorise-decision.js';
@@ -81,11 +79,9 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
     run.updateState({ pending: { ...pending, stoppedBy: undefined } });
     return run.transition('basisChanged', 'unattended repairs are allowed again');
   }
-  if (followsOldRules()) askAgainInNextRun(run);
 }
 
 function judge(run: TicketRun, { hinted: isHinted }: Inbox, isExpired = false): PlanVerdict {
-  if (followsOldRules()) return judgeOldPlan(run, { isHinted, isExpired });
   return judgePlan({ ticket: run.ticket, isHinted, isExpired, now: run.now() });
 }
 
@@ -150,7 +146,6 @@ const isRequestOpen = ({ episodes, trail }: Ticket): boolean =>
 
 const countApprovals = (pending: PendingProposal | null): number => pending?.approvals?.length ?? 0;
 
-/** No history from before `alone` has such an approval, so its notice needs no patch. */
 function findNewApprovalAlone({ pending }: Ticket, had: readonly Approval[]): Approval | undefined {
   return pending?.approvals?.find(({ by, alone }) => alone && !had.some((one) => one.alone && one.by === by));
 }
@@ -171,7 +166,7 @@ function announceApprovalAlone(
 
 async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
   const { pending } = run.ticket;
-  if (!pending || countApprovals(pending) <= had || !hasPatch('next-approver-is-told')) return;
+  if (!pending || countApprovals(pending) <= had) return;
   const { number, title } = pending.proposal;
   const count = `${countApprovals(pending)} of ${pending.need?.people}`;
   await notifyPerson(

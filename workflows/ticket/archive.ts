@@ -3,7 +3,6 @@ import { renderTicketReport } from '../../src/domain/render/report.js';
 import { toStoredTicket } from '../../src/domain/stored-keys.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { TASK_PRIORITIES } from '../contract.js';
-import { hasPatch } from '../patches.js';
 import type { TicketRun } from './run.js';
 
 /** Archives the ticket's history, timeline and report, and returns the path of the report. */
@@ -30,7 +29,7 @@ export async function archiveWhileWaiting(
 ): Promise<void> {
   // The previous run has just archived a wait that goes on in this one.
   const isResumed = (run.bookmark.person ?? run.bookmark.taken) !== undefined && !run.ticket.awaitsStore;
-  if (isResumed || !hasPatch('archived-when-handed-over')) return wait(() => false);
+  if (isResumed) return wait(() => false);
   let isArchived = false;
   const scope = new CancellationScope();
   const archived = scope

@@ -11,7 +11,7 @@ import { getSignedRun } from './signed-run.js';
 export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<Exclude<ApprovalWaitResult, 'left'>> {
   const { amendment } = inbox;
   const { pending } = run.ticket;
-  if (!amendment?.isWeighed || !(pending || amendment.isOwnPlan) || run.stopRequest) return 'answered';
+  if (!amendment || !(pending || amendment.isOwnPlan) || run.stopRequest) return 'answered';
   const { asked, isOwnPlan } = amendment;
   // An assistant has no key. Its plan gets all of its authority from the person who approves it.
   if (asked.isAssistant) return 'answered';

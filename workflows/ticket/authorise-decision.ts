@@ -23,7 +23,7 @@ export type ApprovalWaitResult = 'waiting' | 'answered' | 'left';
 export async function authoriseDecision(run: TicketRun, answers: DecisionState): Promise<ApprovalWaitResult> {
   const { decision } = answers;
   const { pending } = run.ticket;
-  if (!decision || !pending || !answers.isWeighed || run.stopRequest) return 'answered';
+  if (!decision || !pending || run.stopRequest) return 'answered';
   const answerId = getSignedAnswerId(decision);
   if (answerId && pending.usedSignatures?.includes(answerId))
     return rejectDecision(run, answers, {

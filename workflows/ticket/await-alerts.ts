@@ -4,18 +4,10 @@ import { isAlert, type Violation } from '../../src/domain/monitor/violation.js';
 import { describeUnclearedAlerts, listUnclearedAlerts, REPAIRED_NOT_VERIFIED } from '../../src/domain/ticket/alerts.js';
 import { getNewSymptoms, markHandled, queueSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { VerificationSample } from '../../src/domain/ticket/verification.js';
-import { findOldOutlastingAlert, hasOnlyUnseenSymptoms } from '../old/outlasting-alert.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
 import { notify } from './notify.js';
 import type { TicketRun } from './run.js';
 import type { SampledVerification } from './sampling.js';
-
-/** Lists the alerts that keep a ticket from closing, even though Medic's own health checks pass. */
-export function listBlockingAlerts(run: TicketRun): readonly Violation[] {
-  const alerts = listUnclearedAlerts(run.ticket);
-  return alerts.length > 0 && hasPatch('alerts-must-clear') ? alerts : [];
-}
 
 /** Prometheus itself resolves an alert after a single evaluation. */
 const SAMPLES_TO_CLEAR = 2;
@@ -27,7 +19,7 @@ const showsAllOver = (sample: VerificationSample, alerts: readonly Violation[]):
 
 /** Turns a healthy result into an unknown one, unless each alert has been resolved or its expression shows it to be over. */
 export function requireClearedAlerts(run: TicketRun, verification: SampledVerification): SampledVerification {
-  const alerts = verification.result === 'healthy' ? listBlockingAlerts(run) : [];
+  const alerts = verification.result === 'healthy' ? listUnclearedAlerts(run.ticket) : [];
   if (alerts.length === 0) return verification;
   if (verification.samples.slice(-SAMPLES_TO_CLEAR).every((sample) => showsAllOver(sample, alerts))) {
     clearAlerts(run, alerts);
@@ -102,12 +94,10 @@ export async function awaitAlerts(run: TicketRun, takeSample?: () => Promise<Ver
 }
 
 /** Checks whether time matters to an alert that the diagnosis never saw. */
-const hasUnseenAlert = (run: TicketRun): boolean =>
-  followsOldRules() ? hasOnlyUnseenSymptoms(run) : getNewSymptoms(run.ticket).some(isAlert);
+const hasUnseenAlert = (run: TicketRun): boolean => getNewSymptoms(run.ticket).some(isAlert);
 
 /** Finds an alert that nobody has explained, and that has outlasted the repair by a stability window. */
 function findOutlastingAlert(run: TicketRun): Violation | undefined {
-  if (followsOldRules()) return findOldOutlastingAlert(run);
   const hasOutlasted = msBetween(run.ticket.lastActAt ?? run.now(), run.now()) >= run.times.stabilityMs;
   return hasOutlasted ? getNewSymptoms(run.ticket).find(isAlert) : undefined;
 }
@@ -121,12 +111,10 @@ interface AlertWait {
 /** An alert usually resolves moments after its repair, so people hear of the wait only if it outlasts one poll. */
 async function announceAndWatch(run: TicketRun, wait: AlertWait): Promise<boolean> {
   const { isOver, takeSample } = wait;
-  const firstPollMs = hasPatch('alerts-get-one-poll') ? Math.min(wait.leftMs, getPollMs(run)) : 0;
-  if (firstPollMs > 0) {
-    await condition(isOver, firstPollMs, { summary: 'waiting for the alerts to resolve' });
-    if (!isOver() && takeSample && showsAllOver(await takeSample(), listUnclearedAlerts(run.ticket))) return true;
-    if (isOver()) return false;
-  }
+  const firstPollMs = Math.min(wait.leftMs, getPollMs(run));
+  await condition(isOver, firstPollMs, { summary: 'waiting for the alerts to resolve' });
+  if (!isOver() && takeSample && showsAllOver(await takeSample(), listUnclearedAlerts(run.ticket))) return true;
+  if (isOver()) return false;
   await notify(run, REPAIRED_NOT_VERIFIED, { kind: 'filed', text: describeWait(run) });
   return watchAlerts(run, { ...wait, leftMs: wait.leftMs - firstPollMs });
 }
@@ -141,7 +129,7 @@ async function watchAlerts(run: TicketRun, { leftMs, isOver, takeSample }: Alert
   const hasReasonToPoll = () => takeSample !== undefined || hasUnseenAlert(run);
   for (let waitMs = leftMs; waitMs > 0; waitMs = getWaitLeftMs(run)) {
     const summary = 'waiting for the alerts to resolve';
-    if (isPolling && !hasReasonToPoll() && hasPatch('alerts-are-awaited-quietly')) {
+    if (isPolling && !hasReasonToPoll()) {
       await condition(() => isOver() || hasReasonToPoll(), waitMs, { summary });
       if (isOver()) break;
       continue;

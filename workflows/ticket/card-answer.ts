@@ -4,7 +4,6 @@ import { UNNAMED_SENDER } from '../../src/domain/render/workflow-details.js';
 import { type CardAnswer, type Decision, MESSAGES } from '../contract.js';
 import type { Handlers } from '../messages/handlers.js';
 import * as payloads from '../messages/payloads.js';
-import { hasPatch } from '../patches.js';
 import {
   type DecisionState,
   handleDecisionSignal,
@@ -47,8 +46,7 @@ export function registerCardAnswers(
     };
     const handleSignal = (data: CardAnswer) => {
       const decision = read(data);
-      // Earlier versions ignored this signal, so it must also be ignored when their histories are replayed.
-      if (!('code' in decision) && hasPatch('card-codes')) handleDecisionSignal(run, answers, toIncoming(decision));
+      if (!('code' in decision)) handleDecisionSignal(run, answers, toIncoming(decision));
     };
     const handleUpdate = async (data: CardAnswer) => {
       const decision = read(data);
@@ -59,7 +57,7 @@ export function registerCardAnswers(
         throw addAdvice(error);
       }
     };
-    handlers.signal(answer, { ...form, wasAccepted: () => false, handle: handleSignal });
+    handlers.signal(answer, { ...form, handle: handleSignal });
     handlers.update(answer, { ...form, showsRejection: true, handle: handleUpdate });
   }
 }

@@ -12,8 +12,6 @@ import { addMs } from '../../src/domain/ticket/waits.js';
 import { catchActivityFailure, changeActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/* A ticket has `changes` only if its recorded settings say so. Those of earlier versions do not, so no patch is needed. */
-
 /** A pipeline often reports its deploy when it ends, after the fault has begun. */
 const LATE_READS_MS = [20_000, 120_000];
 const MAX_VIOLATIONS = 20;

@@ -3,7 +3,6 @@ import { listAlertScopes } from '../../src/domain/dispatch/alert-scope.js';
 import { isImplicitSubject } from '../../src/domain/ids.js';
 import { listAllViolations } from '../../src/domain/ticket/ticket.js';
 import { catchActivityFailure, handoverActivities } from '../activity-options.js';
-import { hasPatch } from '../patches.js';
 import { getOwnPlanCause } from './own-plan.js';
 import type { TicketRun } from './run.js';
 
@@ -11,7 +10,7 @@ import type { TicketRun } from './run.js';
 export async function checkHandover<Advice extends StructuredAdvice>(run: TicketRun, given: Advice): Promise<Advice> {
   const { options = [] } = given;
   const hasCommands = options.some(({ steps }) => steps.some(({ command, draft }) => command || draft));
-  if (!hasCommands || !hasPatch('handovers-are-checked')) return given;
+  if (!hasCommands) return given;
   const { ticket, place } = run;
   const checked = await catchActivityFailure(
     handoverActivities.checkHandover.executeWithOptions(

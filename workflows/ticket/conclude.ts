@@ -5,14 +5,13 @@ import { trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js'
 import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { isCauseShown } from '../../src/domain/episodes/known-fault.js';
 import type { TicketId } from '../../src/domain/ids.js';
+import { listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { listStoppedNodes } from '../../src/domain/ticket/observed-work.js';
 import { hasUnexplainedSymptoms } from '../../src/domain/ticket/reopening.js';
 import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import { getTicketTarget, listAllViolations } from '../../src/domain/ticket/ticket.js';
 import { addTodoNotes } from '../../src/domain/ticket/todo.js';
 import type { StateObservation } from '../activity-contract.js';
-import { hasPatch } from '../patches.js';
-import { listBlockingAlerts } from './await-alerts.js';
 import type { TicketRun } from './run.js';
 import { followTicket } from './wait-for-lead.js';
 
@@ -32,14 +31,14 @@ export async function conclude(
   const { ticket } = run;
   const { broken, unknown, expected, outage, absent = [] } = observation;
   const permanent = listAllViolations(ticket).filter(({ node }) => node === 'permanent');
-  const isMerge = step.conclusion === 'duplicate' && hasPatch('duplicates-are-merged');
+  const isMerge = step.conclusion === 'duplicate';
   const supported = isMerge ? ticket.hypotheses.filter(({ status }) => status === 'supported') : [];
   const validation = validateConclusion(step, {
     ticket: ticket.id,
     target: getTicketTarget(ticket),
     evidence: listCurrentEvidence(ticket),
     firstActAt: ticket.firstActAt,
-    broken: step.conclusion === 'duplicate' ? broken : [...broken, ...listBlockingAlerts(run)],
+    broken: isMerge ? broken : [...broken, ...listUnclearedAlerts(ticket)],
     unknown,
     expected,
     others,
@@ -57,7 +56,7 @@ export async function conclude(
   run.updateState({ isLeftStopped: isLeftStopped || undefined });
   if (isLeftStopped) run.updateState(addTodoNotes(ticket.todoNotes, listStoppedNodes(ticket, expected, run.now())));
   if (isMerge) run.updateState({ duplicateOf: step.of });
-  run.transition(step.conclusion === 'duplicate' ? 'duplicated' : 'noFault', `${step.conclusion}: ${why}`);
+  run.transition(isMerge ? 'duplicated' : 'noFault', `${step.conclusion}: ${why}`);
 }
 
 /** The reasoner's word cannot close a failing symptom, so the ticket stays open, and waits for the other. */

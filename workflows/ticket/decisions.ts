@@ -3,7 +3,6 @@ import type { ErrorCode } from '../../src/domain/errors.js';
 import type { TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { Decision } from '../contract.js';
 import { createRefusal } from '../messages/handlers.js';
-import { hasPatch } from '../patches.js';
 import type { TicketRun } from './run.js';
 
 export interface Refusal {
@@ -14,8 +13,6 @@ export interface Refusal {
 /** The approval or denial being validated, and the replies for senders that are still waiting. */
 export interface DecisionState {
   decision: Decision | null;
-  /** Whether the decision must be validated. Older versions accepted decisions without validation. */
-  isWeighed: boolean;
   readonly replies: Map<Decision, { readonly accepted: string } | Refusal>;
   /** Number of decisions ignored since the ticket requested approval. */
   ignored: number;
@@ -23,7 +20,6 @@ export interface DecisionState {
 
 export const createDecisionState = (): DecisionState => ({
   decision: null,
-  isWeighed: false,
   replies: new Map(),
   ignored: 0,
 });
@@ -34,18 +30,6 @@ export interface IncomingDecision {
   readonly getStaleReason: () => Refusal | null;
 }
 
-/** Decisions are validated one at a time, before the reply, so the caller learns whether it was accepted. */
-export function handleDecisionUpdate(
-  run: TicketRun,
-  answers: DecisionState,
-  arrived: IncomingDecision,
-): string | Promise<string> {
-  if (hasPatch('answers-are-weighed')) return waitForReply(run, answers, arrived);
-  answers.decision = arrived.decision;
-  answers.isWeighed = false;
-  return formatAccepted(run, arrived.decision);
-}
-
 /** A signal has no reply, so a refusal is recorded in the timeline. Decisions are never queued for later. */
 export function handleDecisionSignal(
   run: TicketRun,
@@ -54,7 +38,6 @@ export function handleDecisionSignal(
 ): void {
   const why = getStaleReason() ?? (answers.decision ? BUSY : null);
   if (why) return recordIgnoredMessage(run, answers, { type: 'stale', message: 'decide', reason: why.message });
-  answers.isWeighed = hasPatch('answers-are-weighed');
   answers.decision = decision;
 }
 
@@ -64,7 +47,8 @@ export const BUSY: Refusal = {
   message: 'another decision is being validated; check the ticket and try again',
 };
 
-async function waitForReply(
+/** Decisions are validated one at a time, before the reply, so the caller learns whether it was accepted. */
+export async function handleDecisionUpdate(
   run: TicketRun,
   answers: DecisionState,
   { decision, getStaleReason }: IncomingDecision,
@@ -75,7 +59,6 @@ async function waitForReply(
   while (!isFree()) await condition(isFree);
   const why = getStaleReason();
   if (why) throw toApplicationFailure(why);
-  answers.isWeighed = true;
   answers.decision = decision;
   await condition(() => answers.replies.has(decision) || answers.decision !== decision || isOver());
   const reply = answers.replies.get(decision) ?? buildMovedOnRefusal(run);

@@ -4,7 +4,6 @@ import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import { isPlanByModel } from '../../src/domain/summary/risk.js';
 import { listCurrentProposals } from '../../src/domain/ticket/retry.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
-import { followsOldRules } from '../patches.js';
 import type { TicketRun } from './run.js';
 
 /*
@@ -18,7 +17,7 @@ type Evaluation = Pick<PolicyEvaluation, 'ruling' | 'proposal' | 'upstream'>;
 export function allowsDoubts({ ticket }: TicketRun): boolean {
   const { by, doubts } = ticket.pending?.proposal ?? {};
   // The timeline is trimmed, so it may no longer say who wrote a plan that already has doubts.
-  return !followsOldRules() && (by !== undefined || doubts !== undefined || isPlanByModel(ticket));
+  return by !== undefined || doubts !== undefined || isPlanByModel(ticket);
 }
 
 /** Only the policy's evaluation tells whether the steps could hide another cause. */

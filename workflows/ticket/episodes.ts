@@ -15,19 +15,14 @@ import {
 import type { Episodes } from '../../src/domain/episodes/state.js';
 import { type Instant, msBetween } from '../../src/domain/ids.js';
 import { withoutDetails } from '../../src/domain/monitor/violation.js';
-import { chooseResponse as chooseOldResponse } from '../../src/domain/old/response.js';
 import { listOutlasting, queueSymptoms } from '../../src/domain/ticket/reopening.js';
 import { listAllViolations, type Ticket } from '../../src/domain/ticket/ticket.js';
 import type { FaultAnswer } from '../activity-contract.js';
 import { catchActivityFailure, queryActivities } from '../activity-options.js';
-import { OLD_PAGE_DUTY } from '../old/page-again.js';
-import { followsOldRules } from '../patches.js';
 import { getNextChangesRead, readChanges } from './changes.js';
 import { measureHistory } from './next-run.js';
 import { askAboutRestart, recordRestart } from './restart.js';
 import type { TicketRun } from './run.js';
-
-/* Tickets of earlier versions have no `episodes` until a symptom returns, so nothing here needs a patch. */
 
 const updateEpisodes = (run: TicketRun, part: Partial<Episodes>): void =>
   run.updateState({ episodes: { ...getEpisodes(run.ticket), ...part } });
@@ -38,12 +33,9 @@ interface Duty {
   readonly perform: (run: TicketRun) => unknown;
 }
 
-const getOutlastingLook: Duty['getTime'] = (ticket, stabilityMs) =>
-  followsOldRules() ? null : getOutlastTime(ticket, stabilityMs);
-
 /** A comparison can take minutes, and must not hold up the investigation of a symptom that has lost its explanation. */
 const mustGiveWay = (ticket: Ticket, stabilityMs: number): boolean =>
-  getOutlastingLook(ticket, stabilityMs) !== null && !ticket.episodes?.isUnchecked;
+  getOutlastTime(ticket, stabilityMs) !== null && !ticket.episodes?.isUnchecked;
 
 const DUTIES: readonly Duty[] = [
   {
@@ -53,16 +45,15 @@ const DUTIES: readonly Duty[] = [
   },
   {
     summary: 'waiting to check whether the cause still shows',
-    getTime: (ticket) => (followsOldRules() ? null : getNextCauseTest(ticket)),
+    getTime: getNextCauseTest,
     perform: testCause,
   },
   {
     summary: 'waiting to see whether the other symptoms clear too',
-    getTime: getOutlastingLook,
+    getTime: getOutlastTime,
     perform: (run) => run.updateState(queueSymptoms(run.ticket, listOutlasting(run.ticket))),
   },
   { summary: 'waiting for late reports of changes', getTime: getNextChangesRead, perform: readChanges },
-  OLD_PAGE_DUTY,
   {
     summary: 'waiting to see whether the symptom comes back',
     getTime: (ticket) => (isBetweenEpisodes(ticket) ? getGapEnd(ticket) : null),
@@ -150,9 +141,8 @@ export async function lookAgain(run: TicketRun): Promise<void> {
     run.ticket.turn !== turn ||
     getEpisodes(run.ticket).count !== before.count ||
     (phase === 'remediating' && !isWaitingForPerson(run.ticket));
-  const respond = followsOldRules() ? chooseOldResponse : chooseResponse;
   let answer = await compareFault(run);
-  if (!before.isUnchecked && respond(run.ticket, answer, run.now()).kind !== 'keep') {
+  if (!before.isUnchecked && chooseResponse(run.ticket, answer, run.now()).kind !== 'keep') {
     const isOver = () =>
       isOvertaken() || run.ticket.violations.length === 0 || mustGiveWay(run.ticket, run.times.stabilityMs);
     const summary = 'the evidence has changed: waiting to see whether the symptoms clear';
@@ -162,7 +152,7 @@ export async function lookAgain(run: TicketRun): Promise<void> {
   }
   if (isOvertaken()) return;
   const comparison = { likeness: answer.likeness, why: answer.why };
-  const response = respond(run.ticket, answer, run.now());
+  const response = chooseResponse(run.ticket, answer, run.now());
   const limit = 'limit' in response ? response.limit : undefined;
   if (before.isUnchecked || response.kind !== 'keep' || limit !== before.comparison?.limit) {
     run.trimTimeline(foldRepeats);

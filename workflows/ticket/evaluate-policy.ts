@@ -9,7 +9,6 @@ import {
   hasCardFact,
   listChangedFacts,
   type Proposal,
-  type StepDraft,
 } from '../../src/domain/approval/proposal.js';
 import { listOtherServices } from '../../src/domain/approval/services.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
@@ -28,7 +27,6 @@ import { listAllViolations, type PendingProposal } from '../../src/domain/ticket
 import { replaceOrigins } from '../../src/domain/ticket/todo.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
 import { selectPolicyActivities } from '../activity-options.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import { checkActionLimit } from './action-limit.js';
 import { resolveAmendment } from './amend.js';
 import { allowsDoubts, explainDoubts, listDoubtObjections, listNewDoubts } from './doubts.js';
@@ -69,7 +67,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   updateProposalRecord(run, { ruling: evaluation.ruling.kind });
   if (first) run.recordEvent({ type: 'proposed', proposal: evaluation.proposal });
   const overLimit = findOverLimit(run, evaluation);
-  const upstream = allowsDoubts(run) ? [] : listUpstreamObjections(run, evaluation, pending.drafts);
+  const upstream = allowsDoubts(run) ? [] : listUpstreamObjections(run, evaluation);
   const missing = [...upstream, ...listDoubtObjections(evaluation), ...overLimit];
   if (resolveAmendment(run, inbox, { judged: evaluation, missing })) {
     recordPolicyDecision(run, evaluation);
@@ -83,8 +81,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   if (missing.length > 0) return returnToReasoner(run, evaluation, missing);
   recordPolicyDecision(run, evaluation);
   if (first && (await mergePlan(run))) return;
-  const leftOut =
-    first && !followsOldRules() && evaluation.ruling.kind === 'needs-approval' ? listLeftOut(run.ticket) : [];
+  const leftOut = first && evaluation.ruling.kind === 'needs-approval' ? listLeftOut(run.ticket) : [];
   if (leftOut.length > 0) run.updateState(queueSymptoms(run.ticket, leftOut));
   const decisionText = `${evaluation.ruling.kind}: ${evaluation.ruling.reason}`;
   switch (evaluation.ruling.kind) {
@@ -116,8 +113,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
 /** A service's problems count as earlier ones until the ticket first acts on it, and again in a new investigation. */
 function listBrokenBefore({ ticket }: TicketRun, failing: readonly string[], elsewhere: readonly string[]): string[] {
   // A plan may be judged in a gap of its own fault, whose return is then no new failure.
-  const symptoms =
-    followsOldRules() || failing.length > 0 ? [] : listAllViolations(ticket).filter((one) => !isAlert(one));
+  const symptoms = failing.length > 0 ? [] : listAllViolations(ticket).filter((one) => !isAlert(one));
   const own = [...new Set([...failing, ...symptoms.map(({ fingerprint }) => fingerprint)])];
   const isNewInvestigation = (ticket.episodes?.restartedAt.at(-1) ?? '') > (ticket.lastActAt ?? '');
   const known = isNewInvestigation ? [...new Set([...ticket.brokenBefore, ...own])] : ticket.brokenBefore;
@@ -130,7 +126,7 @@ function listBrokenBefore({ ticket }: TicketRun, failing: readonly string[], els
 /** Checks the action limit early, so that no operator is asked to approve a plan that the limit would stop. */
 function findOverLimit(run: TicketRun, { ruling, proposal }: Evaluation): readonly string[] {
   const why = ruling.kind === 'forbidden' ? null : checkActionLimit(run, proposal.steps);
-  return why !== null && hasPatch('act-limit-before-approval') ? [why] : [];
+  return why === null ? [] : [why];
 }
 
 /** A Temporal reset changes the run ID. The proposal then gets a new ID, so that no old approval matches. */
@@ -147,9 +143,7 @@ const MAX_RETRIES = 3;
 async function evaluateWithRetries(run: TicketRun, inbox: Inbox, pending: PendingProposal): Promise<Evaluation | null> {
   let evaluation = await evaluateWithDoubts(run, pending);
   if (pending.ruling?.kind === 'unproven') return evaluation;
-  const isNew = pending.ruling === null;
   for (let tries = 0; tries < MAX_RETRIES && evaluation.ruling.kind === 'unproven'; tries += 1) {
-    if (!(isNew ? hasPatch('unproven-is-decided-again') : hasPatch('unproven-change-is-decided-again'))) break;
     const forMs = run.times.proof.windowMs / MAX_RETRIES;
     await waitWithinLimits(run, inbox, { why: `policy cannot decide yet: ${evaluation.ruling.reason}`, forMs });
     if (run.stopRequest) return null;
@@ -249,17 +243,14 @@ function listChanges(
 export function listUpstreamObjections(
   run: TicketRun,
   { ruling, proposal, upstream = [] }: Pick<Evaluation, 'ruling' | 'proposal' | 'upstream'>,
-  drafts: readonly StepDraft[],
 ): readonly string[] {
   if (ruling.kind === 'forbidden') return [];
-  const isTyped = proposal.probe && drafts.every(({ kind }) => kind === 'change');
-  if (isTyped && upstream.length > 0 && !hasPatch('upstream-check-with-probe')) return [];
   const { hypotheses, evidence, pending } = run.ticket;
   const objections = listUnrefutedUpstream({ upstream, cause: proposal.cause, hypotheses, evidence });
   // Ignore the objections if the plan is partly done and its next step needs approval, and let the approver decide. The
   // earlier steps may already have fixed the node, and dropping the plan would leave their changes unverified.
   const isUnderway = Boolean(pending?.ran) && pending?.proposal.id === proposal.id && ruling.kind === 'needs-approval';
-  return objections.length > 0 && isUnderway && hasPatch('started-plan-skips-upstream-check') ? [] : objections;
+  return isUnderway ? [] : objections;
 }
 
 function returnToReasoner(run: TicketRun, { proposal, upstream = [] }: Evaluation, missing: readonly string[]): void {

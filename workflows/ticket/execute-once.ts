@@ -9,7 +9,6 @@ import type { StepAuthorization } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { ActionOutcome, StepReconciliation, StepRef } from '../activity-contract.js';
 import { catchActivityFailure, createActionActivities, queryActivities } from '../activity-options.js';
-import { hasPatch } from '../patches.js';
 import { updateProposalRecord } from './pending.js';
 import type { TicketRun } from './run.js';
 import { describeApprovalRun } from './signed-run.js';
@@ -50,10 +49,7 @@ export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Le
 
 /** Even a partly applied reversible change, such as a file edit, has to be included in a later rollback. */
 const mustKnowEffect = ({ step, followers, undoes }: StepContext): boolean =>
-  (step.change ?? followers) !== undefined &&
-  !undoes &&
-  step.inverse.kind === 'restore' &&
-  hasPatch('uncertain-change-is-escalated');
+  (step.change ?? followers) !== undefined && !undoes && step.inverse.kind === 'restore';
 
 /** A failed change can still be in effect if the step timed out or could not restore the previous state. */
 async function checkFailedChange(
@@ -196,13 +192,12 @@ async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResul
     (step.publish || mustKnowEffect(at) || wasCutShort(at, settled))
   )
     return { kind: 'uncertain', reason: settled.reason };
-  const neverBegan = settled.entry === 'none' && hasPatch('what-never-began-is-no-act');
-  return { kind: 'not-run', reason: settled.reason, ...(neverBegan && { unused: ref }) };
+  return { kind: 'not-run', reason: settled.reason, ...(settled.entry === 'none' && { unused: ref }) };
 }
 
 /** Checks whether a step that leaves an effect started and never reported an end, so that it may be partly applied. */
 const wasCutShort = ({ step, undoes }: StepContext, { exit }: StepReconciliation): boolean =>
-  exit === null && !undoes && step.inverse.kind !== 'none' && hasPatch('interrupted-step-is-escalated');
+  exit === null && !undoes && step.inverse.kind !== 'none';
 
 async function pollUntilFinished({ ref, step, followers }: StepContext): Promise<StepReconciliation> {
   const until = Date.now() + getBatchTimeoutMs(step, followers);

@@ -1,7 +1,6 @@
 import { getHeadline } from '../../src/domain/summary/diagnosis.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { FailedActivity } from '../activity-options.js';
-import { hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
 import { dropProposal } from './pending.js';
 import { getRecoveryCheckOrigin } from './recovery.js';
@@ -12,11 +11,8 @@ const MAX_RESUMPTIONS = 5;
 
 /** Hands over a ticket because Medic's own work failed. Whoever is paged needs the service's trouble first. */
 export function escalateFailure(run: TicketRun, what: string, { why, isStoreLost }: FailedActivity): Promise<void> {
-  const failed = `${what}: ${why}`;
-  const reason = hasPatch('failures-lead-with-the-symptom')
-    ? `${getHeadline(run.ticket).replace(/\.$/, '')}; ${failed}`
-    : failed;
-  const awaitsStore = isStoreLost && hasPatch('work-resumes-with-the-store') ? chooseResumption(run) : undefined;
+  const reason = `${getHeadline(run.ticket).replace(/\.$/, '')}; ${what}: ${why}`;
+  const awaitsStore = isStoreLost ? chooseResumption(run) : undefined;
   return escalate(run, awaitsStore ? `${reason} This ticket resumes when the storage is back` : reason, {
     awaitsStore,
   });

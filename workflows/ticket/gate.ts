@@ -10,17 +10,12 @@ import { hasUnexplainedSymptoms } from '../../src/domain/ticket/reopening.js';
 import { judgePlan, WITHDRAWALS } from '../../src/domain/ticket/standing-plan.js';
 import type { GateRequest, StepRef } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
-import { findOldWithdrawal } from '../old/standing-plan.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import type { StepContext, StepResult } from './execute-once.js';
 import { createSymptomNotifier, separateSymptoms } from './new-symptoms.js';
 import { checkNextRun, startNextRun } from './next-run.js';
 import type { TicketRun } from './run.js';
 
-/*
- * The ticket's side of the fleet's gate. Everything that older histories lack follows from a recorded answer that has
- * `isAtGate`, so it needs no patch.
- */
+/* The ticket's side of the fleet's gate. */
 
 /** Added to the time for a step and for a verification, for the checks before and after them. */
 const MARGIN_MS = 60_000;
@@ -145,7 +140,6 @@ function findWithdrawal(run: TicketRun, at: StepContext, wait: GateWait): string
   if (stopRequest) return `${stopRequest.by} asked to ${stopRequest.kind} the ticket`;
   if (isFirstStep(at) && ticket.retryRequest) return WITHDRAWALS.retried;
   if (!hasNotBegun(run, at)) return null;
-  if (followsOldRules()) return findOldWithdrawal(run, wait);
   const verdict = judgePlan({ ticket, isHinted: false, isExpired: false, now: run.now() });
   // An agent's plan, or a person's for a ticket without symptoms, was never about them.
   const isIrrelevant = verdict === 'recovered' && (ticket.agentRun || !wait.hadSymptoms);
@@ -156,13 +150,13 @@ const hasNotBegun = ({ ticket }: TicketRun, at: StepContext): boolean => isFirst
 
 /** A freeze can last long, and a new symptom must not wait for its end to be investigated. */
 const mustSeparate = (run: TicketRun, at: StepContext): boolean =>
-  !followsOldRules() && hasNotBegun(run, at) && hasUnexplainedSymptoms(run.ticket);
+  hasNotBegun(run, at) && hasUnexplainedSymptoms(run.ticket);
 
 /** Each request adds a dozen events to the history, so a plan that has been held for long asks less often. */
 function getRetryMs(run: TicketRun, since: Instant, leftMs: number): number {
   const { gateRetryMs } = run.times;
   const slowerMs = Math.min(QUEUE_POLL_MS, leftMs, Math.round(msBetween(since, run.now()) / 10));
-  return slowerMs > gateRetryMs && hasPatch('gate-retries-slow-down') ? slowerMs : gateRetryMs;
+  return Math.max(slowerMs, gateRetryMs);
 }
 
 /** Waits until it is time to ask again. Returns the reason if the step is no longer wanted. */

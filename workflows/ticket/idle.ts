@@ -6,8 +6,6 @@ import { describeRemoval, listRemovedNodes, REMOVAL_ADVICE } from '../../src/dom
 import { hasRecoveredAfterRepair, hasRecoveredUnattended } from '../../src/domain/ticket/manual-fix.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import { queryActivities } from '../activity-options.js';
-import { getOldStabilityMs } from '../old/stability.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
 import { resumeFailedWork } from './failed-work.js';
 import type { Inbox } from './inbox.js';
@@ -29,11 +27,9 @@ export async function checkLastingRecovery(run: TicketRun, inbox: Inbox, isRecov
   if (await waitForStability(run, () => !isRecovered() || hasMessage(run, inbox))) startRecoveryCheck(run);
 }
 
-const getStabilityMs = (run: TicketRun): number => getOldStabilityMs(run) ?? run.times.stabilityMs;
-
 async function waitForStability(run: TicketRun, isDisturbed: () => boolean): Promise<boolean> {
   run.publishStatus('all symptoms have cleared; waiting to confirm recovery');
-  return !(await condition(isDisturbed, getStabilityMs(run), { summary: 'waiting to confirm recovery' }));
+  return !(await condition(isDisturbed, run.times.stabilityMs, { summary: 'waiting to confirm recovery' }));
 }
 
 /** Normally covers Alertmanager's default `group_interval` of 5 minutes. A silenced alert would never arrive. */
@@ -45,7 +41,7 @@ async function waitForQuiet(run: TicketRun, isDisturbed: () => boolean): Promise
     if (!(await waitForStability(run, isDisturbed))) return 'disturbed';
     const { id: ticket, subject, openedAt } = run.ticket;
     const alerts = listCheckedAlerts(run.ticket);
-    if (alerts.length === 0 || !hasPatch('alerts-are-read-before-closing')) return 'quiet';
+    if (alerts.length === 0) return 'quiet';
     const sample = await queryActivities.sample
       .executeWithOptions({ summary: 'read the alerts before closing' }, [
         { ticket, cause: { class: 'other', target: subject }, since: openedAt, withoutRepair: true, alerts },
@@ -73,13 +69,13 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
     return true;
   }
   // Its lead and its effects are waiting to hear of the recovery.
-  if (!followsOldRules() && isPlaceOutdated(run)) await updatePlace(run);
+  if (isPlaceOutdated(run)) await updatePlace(run);
   const quiet = await waitForQuiet(run, () => !canAutoClose(run) || hasMessage(run, inbox));
   if (quiet === 'disturbed') return false;
   if (isPlaceOutdated(run)) await updatePlace(run);
   if (run.ticket.incident && !canAutoClose(run)) return false;
   const caveat = quiet === 'matching' ? "; an alert's expression matches, but the alert has not been sent again" : '';
-  const reason = `no symptoms for ${Math.round(getStabilityMs(run) / 1000)} s, ${explainRecovery(run)}${caveat}`;
+  const reason = `no symptoms for ${Math.round(run.times.stabilityMs / 1000)} s, ${explainRecovery(run)}${caveat}`;
   const expired = listUnclearedAlerts(run.ticket);
   run.transition('selfCleared', expired.length > 0 ? `${reason}; ${describeUnclearedAlerts(expired)}` : reason);
   return true;
@@ -120,8 +116,7 @@ export async function waitWhileEscalated(
   const mayVerifyAgain = canVerifyAgain(run);
   const awaitsRecovery = () => mayVerifyAgain && isSoonAfterVerification(run);
   const hasRecovered = () => awaitsRecovery() && run.ticket.violations.length === 0;
-  const verifiesAnyRecovery =
-    run.ticket.firstActAt !== null && !run.ticket.agentRun && hasPatch('recovery-is-verified');
+  const verifiesAnyRecovery = run.ticket.firstActAt !== null && !run.ticket.agentRun;
   const hasRecoveredAlone = () =>
     verifiesAnyRecovery &&
     !awaitsRecovery() &&

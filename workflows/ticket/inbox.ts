@@ -4,12 +4,7 @@ import type { DecisionState, Refusal } from './decisions.js';
 /** A repair plan that an operator has edited or written, and that is being checked. */
 export interface PendingAmendment {
   readonly asked: Amendment;
-  /** Whether the amendment must be validated. Older versions accepted amendments without validation. */
-  readonly isWeighed: boolean;
-  /**
-   * Whether the amendment was signed by the person it names. Omitted if it has not been validated yet or an older
-   * version received it.
-   */
+  /** Whether the amendment was signed by the person it names. Omitted until it has been validated. */
   signed?: boolean;
   /** True for a plan that was sent to an escalated ticket, where there is no proposal to amend. */
   readonly isOwnPlan: boolean;

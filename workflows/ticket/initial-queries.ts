@@ -6,7 +6,6 @@ import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { listPassing } from '../../src/domain/ticket/passing.js';
 import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import type { StateObservation } from '../activity-contract.js';
-import { hasPatch } from '../patches.js';
 import { runQueries } from './query.js';
 import type { TicketRun } from './run.js';
 
@@ -33,8 +32,7 @@ export async function runInitialQueries(
       (isAfter(one, lastActAt) || (asksEarly && isUnaffected(run, one))),
   );
   const asked = new Set([...fresh, ...run.queries].flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
-  const isDue = (call: Call) =>
-    asksEarly && mayAnswerNow(run, call, fresh, observation) && hasPatch('lost-reads-are-repeated');
+  const isDue = (call: Call) => asksEarly && mayAnswerNow(run, call, fresh, observation);
   const unasked = calls.filter((call) => !asked.has(serializeCall(call)) || isDue(call));
   if (unasked.length > 0 && getRemainingLimits(limits, spent).looks > 0)
     await runQueries(run, unasked, 'initial queries for this symptom', asksEarly && GRACE_MS);

@@ -2,7 +2,6 @@ import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { listUnclearedAlerts } from '../../src/domain/ticket/alerts.js';
 import { getManualWork, MAX_RECOVERY_DELAY_MS } from '../../src/domain/ticket/manual-fix.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import type { TicketRun } from './run.js';
 
 export function isSoonAfterVerification(run: TicketRun): boolean {
@@ -24,12 +23,12 @@ export function canVerifyAgain(run: TicketRun): boolean {
     return false;
   // The repair's probe says nothing about a cause that has been found since, which may only have paused.
   const { cause } = proposals.at(-1) ?? repair;
-  if (formatCause(cause) !== formatCause(repair.cause) && !followsOldRules()) return false;
+  if (formatCause(cause) !== formatCause(repair.cause)) return false;
   if (proof?.blockedBy) return !listUnclearedAlerts(run.ticket).some(({ expired }) => expired);
   if (run.ticket.episodes && isUnchangedSinceRollback(run)) return false;
   // The probe may only have lagged for longer than verification waited.
   if (repair.isProbeUnchanged) return true;
-  return proof?.result === 'unhealthy' && proof.causeGone === true && hasPatch('late-recovery-is-verified');
+  return proof?.result === 'unhealthy' && proof.causeGone === true;
 }
 
 /** A repair that harmed another service leaves no symptom on this ticket, so their absence is no recovery. */

@@ -9,10 +9,9 @@ import { noteUnseenGaps } from '../../src/domain/episodes/gaps.js';
 import type { GateNews } from '../../src/domain/fleet/state.js';
 import type { Instant } from '../../src/domain/ids.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
-import { needsInvestigation } from '../../src/domain/old/new-symptoms.js';
 import { type StoredTicket, toStoredTicket } from '../../src/domain/stored-keys.js';
 import { compareSymptoms } from '../../src/domain/ticket/current-symptoms.js';
-import { needsLook, refreshSymptoms, triageSymptoms } from '../../src/domain/ticket/reopening.js';
+import { refreshSymptoms, triageSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { Retry } from '../contract.js';
 import {
@@ -25,9 +24,7 @@ import {
   type ViolationUpdate,
 } from '../contract.js';
 import { Handlers } from '../messages/handlers.js';
-import { wasAcceptedWith, wasRetryAccepted, wasSightingAccepted } from '../messages/leftovers.js';
 import * as payloads from '../messages/payloads.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import { handleAmendment, refuseUnlessAmendable } from './amend-update.js';
 import { registerCardAnswers } from './card-answer.js';
 import {
@@ -67,10 +64,10 @@ export function registerHandlers(run: TicketRun): Inbox {
     decision,
     getStaleReason: () => checkDecisionStale(run, inbox, decision),
   });
-  const handlers = new Handlers(
-    (rejection) => recordIgnoredMessage(run, inbox, { type: 'stale', ...rejection }),
-    () => measureHistory(run),
-  );
+  const handlers = new Handlers({
+    onRejected: (rejection) => recordIgnoredMessage(run, inbox, { type: 'stale', ...rejection }),
+    onRecorded: () => measureHistory(run),
+  });
   handlers.update(MESSAGES.decide, {
     shapes: [payloads.decision],
     help: {
@@ -88,7 +85,6 @@ export function registerHandlers(run: TicketRun): Inbox {
         'Approve or deny the pending plan, for tools that can only send signals. A decision that names any other plan is ignored as stale.',
       data: DECISION_FORM,
     },
-    wasAccepted: (data) => payloads.decision(data) === null,
     handle: (decision) => handleDecisionSignal(run, inbox, arrived(decision)),
   });
   handlers.update(MESSAGES.amend, {
@@ -106,12 +102,10 @@ export function registerHandlers(run: TicketRun): Inbox {
   registerInterventions(handlers, run, inbox);
   handlers.signal<[ViolationUpdate]>(MESSAGES.sighting, {
     shapes: [payloads.sighting],
-    wasAccepted: wasSightingAccepted,
     handle: (violationUpdate) => handleViolationUpdate(run, violationUpdate),
   });
   handlers.signal<[Pick<GateNews, 'what'>]>(MESSAGES.gateNews, {
     shapes: [payloads.gateNews],
-    wasAccepted: wasAcceptedWith('what'),
     handle: ({ what }) => void run.gateNews.add(what),
   });
   setHandler(statusQuery, () => buildTicketStatus(run), {
@@ -130,7 +124,6 @@ function registerInterventions(handlers: Handlers, run: TicketRun, inbox: Inbox)
   handlers.signal<[Hint]>(MESSAGES.hint, {
     shapes: [payloads.hint],
     help: { description: 'Give Medic a hint for its investigation.', data: '{"by":"NAME","text":"TEXT"}' },
-    wasAccepted: wasAcceptedWith('by', 'text'),
     handle: (hint) => handleHint(run, inbox, hint),
   });
   handlers.signal<[Partial<Retry> | string | null]>(MESSAGES.retry, {
@@ -139,14 +132,12 @@ function registerInterventions(handlers: Handlers, run: TicketRun, inbox: Inbox)
       description: 'Fixed or changed something? Medic discards its evidence and investigates again.',
       data: '{"by":"NAME","text":"TEXT"}, or nothing',
     },
-    wasAccepted: wasRetryAccepted,
     handle: (retry) => requestRetry(run, inbox, retry),
   });
   const registerStop = (name: string, description: string, handle: (stop: StopSignal) => void) =>
     handlers.signal<[StopSignal]>(name, {
       shapes: [payloads.stop],
       help: { description, data: '{"by":"NAME","reason":"TEXT"}' },
-      wasAccepted: wasAcceptedWith('by', 'reason'),
       handle,
     });
   registerStop(MESSAGES.abort, 'Abort the ticket. A running step finishes first, unless `kill` is set.', (stop) =>
@@ -204,9 +195,8 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
   if (run.ticket.explainedBy) run.updateState({ explainedBy: undefined });
 }
 
-/** Older versions had no `kill` option and always killed a running command. Their tickets keep doing so. */
 function handleAbort(run: TicketRun, stopSignal: StopSignal): void {
-  const kills = stopSignal.kill === true || !hasPatch('abort-lets-a-step-end');
+  const kills = stopSignal.kill === true;
   setStopRequest(run, { ...stopSignal, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
 }
 
@@ -243,7 +233,7 @@ function handleViolationUpdate(
   if (refreshed) {
     run.updateState({ episodes: noteUnseenGaps(run.ticket, refreshed) });
     const episodes = run.openPhase && countUnseenReturn(run.ticket, refreshed, at);
-    if (episodes && hasPatch('unseen-returns-are-episodes')) run.updateState({ episodes });
+    if (episodes) run.updateState({ episodes });
     run.updateState(refreshSymptoms(run.ticket, refreshed));
     if (run.openPhase) run.publishSymptoms();
     return;
@@ -251,14 +241,13 @@ function handleViolationUpdate(
   run.symptomChanges += 1;
   const gone = new Set(cleared.map((v) => v.fingerprint));
   const kept = run.ticket.violations.filter((v) => !gone.has(v.fingerprint));
-  const isTriaged = run.openPhase !== null && hasPatch('worse-symptoms-reopen');
-  // A ticket of an earlier version begins to count episodes once a symptom joins it after another has cleared.
+  const isTriaged = run.openPhase !== null;
+  // A ticket that began in an earlier version begins to count episodes once a symptom joins it after another has cleared.
   const mayReturn = isTriaged && added.length > 0 && run.ticket.cleared.length > 0 && !run.ticket.agentRun;
-  if (!run.ticket.episodes && mayReturn && hasPatch('episodes')) run.updateState({ episodes: getEpisodes(run.ticket) });
+  if (!run.ticket.episodes && mayReturn) run.updateState({ episodes: getEpisodes(run.ticket) });
   run.updateState({
-    ...(isTriaged && { episodes: noteSymptoms(run.ticket, { added, at, isOldRun: followsOldRules() }) }),
-    ...(isTriaged &&
-      triageSymptoms(run.ticket, { at, added, cleared }, followsOldRules() ? needsInvestigation : needsLook)),
+    ...(isTriaged && { episodes: noteSymptoms(run.ticket, { added, at }) }),
+    ...(isTriaged && triageSymptoms(run.ticket, { added, cleared })),
     violations: mergeViolations(kept, added),
     cleared: [...run.ticket.cleared, ...cleared.map((violation) => ({ violation, at }))].slice(-50),
   });

@@ -27,8 +27,6 @@ import {
 } from '../../src/domain/ticket/reopening.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { getDispatcherId, MESSAGES } from '../contract.js';
-import { keepsOldDiagnosis } from '../old/new-symptoms.js';
-import { followsOldRules } from '../patches.js';
 import { signalWorkflow } from '../signal-workflow.js';
 import { ATTRIBUTES } from '../ticket-start.js';
 import { escalate, handOverReturn } from './escalate.js';
@@ -57,10 +55,8 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   run.bookmark = {};
   const { episodes } = run.ticket;
   if (episodes?.due) return respondToEvidence(run, episodes, allowance);
+  if (keepsConclusion(run.ticket)) return separateSymptoms(run);
   const change = describeNewSymptoms(run.ticket);
-  if (followsOldRules()) {
-    if (await keepsOldDiagnosis(run, change)) return;
-  } else if (keepsConclusion(run.ticket)) return separateSymptoms(run);
   await startOver(run, { change: `a ${change}`, limit: episodes && findRateLimit(run.ticket, run.now()) }, allowance);
 }
 
@@ -158,7 +154,7 @@ export function createSymptomNotifier(
 }
 
 const listNews = (ticket: Ticket): readonly Violation[] =>
-  mergeViolations(getNewSymptoms(ticket), followsOldRules() ? [] : listWorseSymptoms(ticket));
+  mergeViolations(getNewSymptoms(ticket), listWorseSymptoms(ticket));
 
 function describeNewSymptoms(ticket: Ticket): string {
   const messages = listNews(ticket).map(({ message }) => message);

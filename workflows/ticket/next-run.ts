@@ -4,7 +4,6 @@ import { toStoredTicket } from '../../src/domain/stored-keys.js';
 import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import type { Bookmark, RunMemory } from '../../src/domain/ticket/run-memory.js';
 import type { TicketInput } from '../contract.js';
-import { hasPatch } from '../patches.js';
 import { archiveTicket, ignoreActivityFailure } from './archive.js';
 import type { TicketRun } from './run.js';
 import { getSignedRun } from './signed-run.js';
@@ -25,7 +24,7 @@ const MAX_ARCHIVE_WRITES = 3;
 export function measureHistory(run: TicketRun): void {
   const { historyLength, continueAsNewSuggested } = workflowInfo();
   const isLong = historyLength >= (run.history.postponedTo ?? MAX_HISTORY_EVENTS) && !isInquiry(run.ticket.id);
-  run.history.isLong = (isLong || continueAsNewSuggested) && hasPatch('runs-are-short');
+  run.history.isLong = isLong || continueAsNewSuggested;
 }
 
 /** False while a message, a query or a page is being handled, which would be lost or repeated if the run ended. */

@@ -13,8 +13,6 @@ import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { listOpenTodos } from '../../src/domain/ticket/todo.js';
 import type { NoticeAnswer, TicketNotice } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
-import { notifyByOldRules } from '../old/notify.js';
-import { followsOldRules } from '../patches.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
 import type { TicketRun } from './run.js';
 
@@ -27,7 +25,6 @@ type Notice = Pick<TicketNotice, 'kind' | 'text' | 'to' | 'isRepeat'>;
  * @param summary - The activity's row in the Temporal UI.
  */
 export async function notify(run: TicketRun, summary: string, given: Notice): Promise<void> {
-  if (followsOldRules()) return notifyByOldRules(run, summary, given);
   if (isInquiry(run.ticket.id)) return;
   if (run.openPhase && isPlaceOutdated(run)) await updatePlace(run);
   const { ticket } = run;

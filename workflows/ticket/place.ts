@@ -4,17 +4,12 @@ import { describePresence, takePlace } from '../../src/domain/fleet/presence.js'
 import { msBetween } from '../../src/domain/ids.js';
 import { formatNames } from '../../src/domain/monitor/self-monitor.js';
 import { sortBySeverity } from '../../src/domain/monitor/violation.js';
-import { describeOldPresence, serializeOldPresence } from '../../src/domain/old/presence.js';
 import { listWaitingEffects } from '../../src/domain/summary/incident.js';
 import { catchActivityFailure, incidentActivities } from '../activity-options.js';
-import { followsOldRules } from '../patches.js';
 import type { TicketRun } from './run.js';
-
-/* Only a ticket whose recorded settings have `joinsIncidents` has an `incident`, so older histories need no patch. */
 
 /** Leaves out the symptoms' texts, whose measured values change all the time, and a hint, unless it frees an effect. */
 function serializePresence({ ticket, times }: TicketRun): string {
-  if (followsOldRules()) return serializeOldPresence(ticket, times.stabilityMs);
   const { symptom: _symptom, symptoms, stage, ...rest } = describePresence(ticket, times.stabilityMs);
   const ids = symptoms.map(({ id, severity, since }) => [id, severity, since]);
   return JSON.stringify([rest, ids, stage === 'directed' && !ticket.incident?.lead ? 'open' : stage]);
@@ -27,8 +22,8 @@ export const isPlaceOutdated = (run: TicketRun): boolean =>
 export async function updatePlace(run: TicketRun, { hasNewPlan = false } = {}): Promise<void> {
   const { incident: before = ALONE, turn, openedAt } = run.ticket;
   const { stabilityMs } = run.times;
-  const presence = (followsOldRules() ? describeOldPresence : describePresence)(run.ticket, stabilityMs);
-  const plan = hasNewPlan && describePresence(run.ticket, stabilityMs).plan;
+  const presence = describePresence(run.ticket, stabilityMs);
+  const plan = hasNewPlan && presence.plan;
   // A dead process yields only to another, which is noticed quickly. Other checks take longer to open a ticket.
   const lookAheadMs = stabilityMs * (presence.sign === 'down' ? 0.25 : 0.75);
   const isNew = turn === 0 && presence.stage === 'open' && msBetween(openedAt, run.now()) < lookAheadMs;
@@ -50,7 +45,7 @@ export async function updatePlace(run: TicketRun, { hasNewPlan = false } = {}): 
   run.related = related;
   run.updateState({ incident: takePlace(run.ticket, place) });
   // A lead is as urgent as its worst effect, once its diagnosis has explained that effect.
-  if (followsOldRules() || presence.stage === 'planned' || presence.stage === 'handed-over')
+  if (presence.stage === 'planned' || presence.stage === 'handed-over')
     run.updateState({ severity: sortBySeverity([run.ticket, ...place.effects])[0]?.severity ?? run.ticket.severity });
   if (run.ticket.explainedBy && !place.lead?.isExplained) run.updateState({ explainedBy: undefined });
   const joined = place.effects.flatMap(({ ticket }) =>

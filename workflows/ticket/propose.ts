@@ -14,7 +14,6 @@ import { escapeMarkdown, formatInlineCode } from '../../src/domain/text/markdown
 import { listCurrentEvidence } from '../../src/domain/ticket/retry.js';
 import { numberTodoNotes } from '../../src/domain/ticket/todo.js';
 import { catchActivityFailure, queryActivities, selectPolicyActivities } from '../activity-options.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import { listUpstreamObjections } from './evaluate-policy.js';
 import { createPendingProposal } from './pending.js';
 import type { TicketRun } from './run.js';
@@ -24,17 +23,15 @@ export async function draftProposal(run: TicketRun, draft: ProposalDraft, { isBy
   run.transition('proposed', draft.title);
   const probed = draft.probe && (await checkProbe(run, draft.probe, draft.cause));
   const { ticket } = run;
-  const allowsDoubts = isByModel && !followsOldRules();
-  const hypotheses = allowsDoubts ? chooseCause(ticket.hypotheses, draft.cause) : ticket.hypotheses;
-  const needsAlternative = !draft.probe && !draft.alternative && !hasPatch('alternative-is-optional');
-  const grounds = { ...ticket, hypotheses, evidence: listCurrentEvidence(ticket), needsAlternative };
-  const review: DraftReview = allowsDoubts
+  const hypotheses = isByModel ? chooseCause(ticket.hypotheses, draft.cause) : ticket.hypotheses;
+  const grounds = { ...ticket, hypotheses, evidence: listCurrentEvidence(ticket) };
+  const review: DraftReview = isByModel
     ? reviewDraft(draft, grounds)
     : { objections: listMissingJustification(draft, grounds), doubts: [], checked: draft };
   const doubts = [...review.doubts, ...(probed?.doubts ?? [])];
-  const missing = [...review.objections, ...(probed?.objections ?? []), ...(allowsDoubts ? [] : doubts)];
+  const missing = [...review.objections, ...(probed?.objections ?? []), ...(isByModel ? [] : doubts)];
   if (missing.length > 0)
-    return returnDraft(run, draft, { missing, also: await listStepObjections(run, draft, allowsDoubts) });
+    return returnDraft(run, draft, { missing, also: await listStepObjections(run, draft, isByModel) });
   const proposal = {
     ...buildNumberedProposal(run, review.checked),
     ...(probed && { probeResult: probed.result }),
@@ -111,7 +108,7 @@ async function listStepObjections(
   draft: ProposalDraft,
   allowsDoubts: boolean,
 ): Promise<readonly string[]> {
-  if (draft.steps.length === 0 || !hasPatch('all-objections-at-once')) return [];
+  if (draft.steps.length === 0) return [];
   const { id: ticket, agent, phase } = run.ticket;
   const proposal = buildNumberedProposal(run, draft);
   const evaluation = await catchActivityFailure(
@@ -123,7 +120,7 @@ async function listStepObjections(
   if (!evaluation.ok) return [];
   const { kind, reason } = evaluation.value.ruling;
   if (kind === 'forbidden') return [`${kind}: ${reason}`];
-  return allowsDoubts && kind !== 'pre-approved' ? [] : listUpstreamObjections(run, evaluation.value, draft.steps);
+  return allowsDoubts && kind !== 'pre-approved' ? [] : listUpstreamObjections(run, evaluation.value);
 }
 
 interface ProbeOutcome {

@@ -14,8 +14,6 @@ import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import { recordAppliedStep } from '../../src/domain/ticket/undo.js';
 import { addMs } from '../../src/domain/ticket/waits.js';
 import { catchActivityFailure, queryActivities } from '../activity-options.js';
-import { findOldReasonToLookAgain } from '../old/publish.js';
-import { followsOldRules } from '../patches.js';
 import { escalate } from './escalate.js';
 import type { StepResult } from './execute-once.js';
 import { leaveGate, releaseTicketLease } from './gate.js';
@@ -162,7 +160,6 @@ async function announceProgress(run: TicketRun, wait: { told?: SyncNotice }): Pr
 /** The repair stands while it is under review, so a new symptom gets a ticket of its own. */
 async function findReasonToLookAgain(run: TicketRun, inbox: Inbox): Promise<string | null> {
   if (run.ticket.retryRequest || inbox.hinted) return 'a person asked Medic to look again';
-  if (followsOldRules()) return findOldReasonToLookAgain(run);
   if (hasUnexplainedSymptoms(run.ticket)) await separateSymptoms(run);
   await createSymptomNotifier(run)('filed');
   run.updateState({ symptomLog: markHandled(run.ticket, listWorseSymptoms(run.ticket)) });

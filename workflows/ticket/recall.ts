@@ -2,12 +2,10 @@ import { EMPTY_KNOWLEDGE, isKnowledgeEmpty } from '../../src/domain/diagnosis/me
 import { toStoredTicket } from '../../src/domain/stored-keys.js';
 import { listWaitingEffects } from '../../src/domain/summary/incident.js';
 import { catchActivityFailure, memoryActivities } from '../activity-options.js';
-import { hasPatch } from '../patches.js';
 import type { TicketRun } from './run.js';
 
 /** Looks up relevant earlier incidents and runbooks. The ticket continues even if they cannot be read. */
 export async function recallPastIncidents(run: TicketRun): Promise<void> {
-  if (!hasPatch('remembers')) return;
   const { id: ticket, openedAt, violations } = run.ticket;
   run.recalledFor = listNamingSymptoms(run);
   const recalled = await catchActivityFailure(
@@ -44,7 +42,6 @@ export async function recallNewRunbooks(run: TicketRun): Promise<void> {
 
 /** Drafts the post-mortem and a playbook for a finished ticket. An operator edits them, and later tickets use them. */
 export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
-  if (!hasPatch('learns')) return;
   const drafted = await catchActivityFailure(
     memoryActivities.learn.executeWithOptions(
       { summary: run.describeRow('draft the post-mortem'), startToCloseTimeout: '90s' },

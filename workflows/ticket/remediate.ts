@@ -3,7 +3,6 @@ import { describeBatch, listFollowers } from '../../src/domain/approval/batch.js
 import { proposalId } from '../../src/domain/ids.js';
 import { getRemainingPlan, prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import { formatManualRollback, recordAppliedStep } from '../../src/domain/ticket/undo.js';
-import { hasPatch } from '../patches.js';
 import { checkActionLimit } from './action-limit.js';
 import { escalate } from './escalate.js';
 import type { StepResult } from './execute-once.js';
@@ -41,7 +40,7 @@ export async function remediate(run: TicketRun): Promise<void> {
     done = index + steps.length;
     beganWithSymptoms ??= run.ticket.violations.length > 0;
     if (end.kind === 'applied' && end.isSkipped) continue;
-    if (step.publish && hasPatch('repairs-in-git')) {
+    if (step.publish) {
       if (index > 0) {
         await reportLastStep(run, pending, { step, number, end });
         continue;
@@ -119,11 +118,7 @@ async function stopPlan(
   dropProposal(run, { end: 'not-run', note: end.reason });
   // `ran` includes the steps that ran before policy re-evaluated the rest of the plan.
   const ran = pending?.ran ?? done;
-  const mustRollBack = () =>
-    isPartiallyApplied(run, done)
-      ? hasPatch('half-a-plan-is-taken-back')
-      : isPartiallyApplied(run, ran) && hasPatch('resumed-plan-is-taken-back');
-  if (end.kind === 'not-run' && !run.stopRequest && mustRollBack())
+  if (end.kind === 'not-run' && !run.stopRequest && isPartiallyApplied(run, ran))
     return run.transition('interrupted', `the plan stopped after ${ran} of its steps: ${end.reason}`);
   if (end.kind === 'shut' || end.kind === 'changed') return escalate(run, end.reason);
   run.recordRepairFailure(end.reason);

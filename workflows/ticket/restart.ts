@@ -5,8 +5,7 @@ import type { TicketRun } from './run.js';
 
 /*
  * A reset can return to any workflow task, and workflow code cannot tell that it happened. The activities that precede
- * a diagnosis and an approval request therefore report it, and so does a waiting ticket's next look. Nothing here issues
- * a command, so it needs no patch.
+ * a diagnosis and an approval request therefore report it, and so does a waiting ticket's next look.
  */
 
 export function askAboutRestart({ ticket }: Pick<TicketRun, 'ticket'>): RestartQuestion {

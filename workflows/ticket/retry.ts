@@ -4,7 +4,6 @@ import { recordManualWork } from '../../src/domain/ticket/manual-fix.js';
 import { getRetryRefusal, startOver } from '../../src/domain/ticket/retry.js';
 import { buildCommonStatus } from '../../src/domain/ticket/status.js';
 import type { Retry } from '../contract.js';
-import { hasPatch } from '../patches.js';
 import { ATTRIBUTES } from '../ticket-start.js';
 import { type DecisionState, recordIgnoredMessage } from './decisions.js';
 import { dropProposal } from './pending.js';
@@ -13,8 +12,6 @@ import type { TicketRun } from './run.js';
 
 /** Several requests that arrive before the main loop handles them count as one. */
 export function requestRetry(run: TicketRun, answers: DecisionState, data?: Partial<Retry> | string | null): void {
-  // Earlier versions ignored this signal, so it must also be ignored when their histories are replayed.
-  if (!hasPatch('retry-starts-over')) return;
   const { by = UNNAMED_SENDER, text = '' } = typeof data === 'string' ? { text: data } : { ...data };
   const owner = run.stopRequest?.kind === 'take' ? run.stopRequest : run.ticket.taken;
   const refusal = getRetryRefusal({ ...buildCommonStatus(run.ticket), taken: owner }, { by, text });
@@ -26,7 +23,7 @@ export function requestRetry(run: TicketRun, answers: DecisionState, data?: Part
   const awaitsVerification =
     retryRequest?.awaitsVerification === true || phase === 'remediating' || (note === '' && isPassing(run));
   run.updateState({ retryRequest: { by, note, awaitsVerification } });
-  if (run.isReasoning && hasPatch('retry-interrupts-reasoning')) run.interrupt();
+  if (run.isReasoning) run.interrupt();
 }
 
 function isPassing({ ticket }: TicketRun): boolean {

@@ -1,7 +1,6 @@
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { StepAuthorization } from '../../src/domain/ticket/ticket.js';
 import type { StepRef } from '../activity-contract.js';
-import { hasPatch } from '../patches.js';
 import { isNewAction } from './action-limit.js';
 import { executeStepOnce, type StepContext, type StepResult } from './execute-once.js';
 import { acquireLease, releaseTicketLease } from './gate.js';
@@ -26,8 +25,7 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
     const end = await attemptStep(run, permit, { ...due, attempt });
     const neverStarted = end.kind === 'not-run' ? end.unused : undefined;
     const isWanted = due.undoes ? !run.stopRequest || run.stopRequest.undo : !run.stopRequest && due.number > 1;
-    if (!neverStarted || !isWanted || attempt === MAX_ATTEMPTS || !hasPatch('unstarted-step-is-tried-again'))
-      return end;
+    if (!neverStarted || !isWanted || attempt === MAX_ATTEMPTS) return end;
     await releaseTicketLease(run, neverStarted);
   }
 }

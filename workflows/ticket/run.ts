@@ -24,8 +24,6 @@ import type { StepRef } from '../activity-contract.js';
 import type { Decision, TicketInput } from '../contract.js';
 import { MEMO_KEYS, type NarrativeSinks, type StopSignal, type TicketTimes } from '../contract.js';
 import { createMemoWriter } from '../memo.js';
-import { omitUnrecordedFields } from '../old/memo.js';
-import { hasPatch } from '../patches.js';
 import { buildTicketRow } from '../ticket-row.js';
 import { ATTRIBUTES, toSearchKeyword } from '../ticket-start.js';
 
@@ -61,7 +59,7 @@ interface UnhandledMessages {
 export class TicketRun {
   /** An abort, close or takeover request that has not been handled yet. */
   stopRequest: StopRequest | null = null;
-  /** True if an earlier version ended the previous run while escalated, after it had notified the escalation chain. */
+  /** True if version 0.5 or earlier ended the previous run while escalated, after it had notified the escalation chain. */
   waitsOn: boolean;
   /** Where the previous workflow run left off, until that wait has resumed or the phase changes. */
   bookmark: Bookmark = {};
@@ -213,13 +211,12 @@ export class TicketRun {
       ...(this.ui?.hasNeedsAttribute ? [{ key: ATTRIBUTES.needs, value: need && toSearchKeyword(need) }] : []),
     ]);
     this.publishDetails();
-    this.list(omitUnrecordedFields(buildTicketRow(this.state)));
+    this.list(buildTicketRow(this.state));
   }
 
   /** Each write is an event in the history, so one that would change nothing is left out. */
   publishAttributes(pairs: { key: typeof ATTRIBUTES.phase; value: string | null }[]): void {
-    const isKnown = pairs.every(({ key, value }) => this.attributes.get(key.name) === value);
-    if (isKnown && hasPatch('only-changed-attributes')) return;
+    if (pairs.every(({ key, value }) => this.attributes.get(key.name) === value)) return;
     for (const { key, value } of pairs) this.attributes.set(key.name, value);
     upsertSearchAttributes(pairs);
   }

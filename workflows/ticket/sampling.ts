@@ -14,8 +14,6 @@ import {
   type VerificationRule,
   type VerificationSample,
 } from '../../src/domain/ticket/verification.js';
-import { createWallClock } from '../old/wall-clock.js';
-import { hasPatch } from '../patches.js';
 import { createSymptomNotifier } from './new-symptoms.js';
 import { checkNextRun, startNextRun } from './next-run.js';
 import type { TicketRun } from './run.js';
@@ -30,10 +28,7 @@ interface VerificationClock {
  * Creates a clock that counts only the time during which samples could be taken. Otherwise a worker or server outage,
  * or a sleeping machine, could use up the verification deadline and leave a repair unverified.
  */
-const createVerificationClock = (run: TicketRun, elapsedMs = 0): VerificationClock =>
-  hasPatch('proof-waits-out-an-outage') ? createSamplingClock(run, elapsedMs) : createWallClock(run);
-
-function createSamplingClock(run: TicketRun, elapsedMs: number): VerificationClock {
+function createVerificationClock(run: TicketRun, elapsedMs = 0): VerificationClock {
   let countedMs = elapsedMs;
   return {
     elapsedMs: () => countedMs,
@@ -76,7 +71,7 @@ export async function collectSamples(
   const samples = [...(resumed?.samples ?? [])];
   const notified = new Set(resumed?.notified);
   const clock = createVerificationClock(run, resumed?.elapsedMs);
-  const given = { ...run.times.proof, ...options, letsRowEnd: hasPatch('a-row-of-a-proof-ends') };
+  const given = { ...run.times.proof, ...options };
   const notifyOfNewSymptoms = createSymptomNotifier(run, notified);
   const isInterrupted = () => run.stopRequest !== null || isRetryDue(run.ticket);
   let awaits: AwaitedRecovery | undefined;

@@ -1,6 +1,5 @@
 import { workflowInfo } from '@temporalio/workflow';
 import { bookkeepingActivities } from '../activity-options.js';
-import { hasPatch } from '../patches.js';
 import type { TicketRun } from './run.js';
 
 /** Counts and records a new turn. Its reset point is the end of the workflow task in which this function returns. */
@@ -10,14 +9,13 @@ export async function startTurn(run: TicketRun) {
   const { episodes } = run.ticket;
   // A person's hint or retry overrides the limit on investigations.
   if (episodes?.skipped) run.updateState({ episodes: { ...episodes, skipped: undefined } });
-  // In older histories, `openTurn` did not return the service's other open tickets.
-  const { run: openedBy, others = [] } = await bookkeepingActivities.openTurn.executeWithOptions(
+  const { run: openedBy, others } = await bookkeepingActivities.openTurn.executeWithOptions(
     { summary: run.describeRow(`start turn ${number} of the investigation`) },
     [{ ticket: run.ticket.id, turn: number }],
   );
   // The history ends with this task's WorkflowTaskStarted event, and its WorkflowTaskCompleted event comes next.
-  const resetEventId = hasPatch('turns-name-their-reset-event') ? workflowInfo().historyLength + 1 : null;
-  run.recordEvent({ type: 'turn', turn: number, run: openedBy, ...(resetEventId && { resetEventId }) });
-  if (resetEventId) run.publishResetPoint({ turn: number, eventId: resetEventId });
+  const resetEventId = workflowInfo().historyLength + 1;
+  run.recordEvent({ type: 'turn', turn: number, run: openedBy, resetEventId });
+  run.publishResetPoint({ turn: number, eventId: resetEventId });
   return { number, openedBy, others };
 }

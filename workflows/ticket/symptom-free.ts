@@ -1,9 +1,7 @@
-import { hasIntermittentCause } from '../../src/domain/diagnosis/hypotheses.js';
 import { isBetweenEpisodes } from '../../src/domain/episodes/gaps.js';
 import { mayCauseStand } from '../../src/domain/episodes/known-fault.js';
 import { listRemovedNodes } from '../../src/domain/ticket/gone-nodes.js';
 import { getManualWork, mayBeFixedByHand } from '../../src/domain/ticket/manual-fix.js';
-import { followsOldRules } from '../patches.js';
 import type { TicketRun } from './run.js';
 
 /* What it means for a ticket that its symptoms are gone. */
@@ -11,9 +9,8 @@ import type { TicketRun } from './run.js';
 export const looksFixedByHand = (run: TicketRun): boolean =>
   run.ticket.violations.length === 0 && mayBeFixedByHand(run.ticket, run.now());
 
-/** True if the cause still shows, or has yet to be tested. Version 0.5 went by the kind of cause instead. */
-export const mayReturn = ({ ticket }: TicketRun): boolean =>
-  followsOldRules() ? hasIntermittentCause(ticket.hypotheses) : mayCauseStand(ticket);
+/** True if the cause still shows, or has yet to be tested. */
+export const mayReturn = ({ ticket }: TicketRun): boolean => mayCauseStand(ticket);
 
 /** True if no symptoms remain, neither Medic nor a person worked on it, and nothing suggests that they will return. */
 export const canAutoClose = (run: TicketRun): boolean => {

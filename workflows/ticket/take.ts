@@ -7,8 +7,6 @@ import { recordManualWork } from '../../src/domain/ticket/manual-fix.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Takeover } from '../../src/domain/ticket/ticket.js';
 import { addMs } from '../../src/domain/ticket/waits.js';
-import { isHistoryTooLong } from '../old/next-run.js';
-import { hasPatch } from '../patches.js';
 import { releaseTicketLease } from './gate.js';
 import { checkLastingRecovery, hasMessage } from './idle.js';
 import type { Inbox } from './inbox.js';
@@ -27,8 +25,7 @@ export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest
   const takeOverText = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; steps run so far: ');
   run.updateState({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, takeOverText) });
   const isFaulty = run.ticket.violations.length > 0 && !run.ticket.agentRun;
-  if (isFaulty && hasPatch('manual-fixes-are-verified'))
-    run.updateState(recordManualWork(run.ticket, { by, note: reason, at: run.now() }));
+  if (isFaulty) run.updateState(recordManualWork(run.ticket, { by, note: reason, at: run.now() }));
   run.recordEvent({ type: 'taken', by, reason });
   run.transition('taken', takeOverText);
   await sendNotice(run, 'taken', takeOverText);
@@ -59,7 +56,6 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
     if (!woke || isHealthy()) await sendNotice(run, 'reminder', describeTakenStatus(run, by));
     wasHealthy = isHealthy();
     remindAt = nextReminder();
-    if (isHistoryTooLong()) break;
   }
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   if (run.stopRequest || run.ticket.retryRequest || inbox.amendment?.isOwnPlan) return;

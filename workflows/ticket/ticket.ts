@@ -13,7 +13,6 @@ import { buildOverview, formatSectionsAsText } from '../../src/domain/render/ove
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { resumeTicket } from '../../src/domain/stored-keys.js';
-import { getHeadline } from '../../src/domain/summary/diagnosis.js';
 import { findEndedAlerts } from '../../src/domain/ticket/alerts.js';
 import { isInquiry } from '../../src/domain/ticket/inquiry.js';
 import { describeManualFix, findLastHandover, hasRecoveredAfterRepair } from '../../src/domain/ticket/manual-fix.js';
@@ -26,10 +25,7 @@ import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import { describeActivityFailure } from '../activity-options.js';
 import type { TicketInput, TicketResult } from '../contract.js';
 import { getDispatcherId, MESSAGES, type TicketClosed } from '../contract.js';
-import { canContinueAsNew, continueInNewRun } from '../old/next-run.js';
-import { checkUpstream, waitForUpstream } from '../old/upstream.js';
 import { followOwner } from '../on-owner.js';
-import { followsOldRules, hasPatch, recordBaseline } from '../patches.js';
 import { signalWorkflow } from '../signal-workflow.js';
 import { AGENT_RUN_STAGES } from './agent-run.js';
 import { awaitApproval } from './approve.js';
@@ -80,8 +76,7 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
   escalated: waitAfterHandover,
 };
 
-export async function ticket(input: TicketInput): Promise<TicketResult> {
-  recordBaseline();
+export async function runTicket(input: TicketInput): Promise<TicketResult> {
   followOwner(input.filing.subject, input.admission.ownerQueue);
   const state = input.carried ? resumeTicket(input.carried.ticket) : openTicket(input.filing, input.admission);
   const run = new TicketRun(input.errand ? { ...state, agentRun: input.errand } : state, input);
@@ -91,8 +86,8 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
     ...(input.inquiry && createInquiryStages(input.inquiry)),
   };
   const inbox = registerHandlers(run);
-  if (!input.carried) recordTicketOpened(run, input);
-  else if (hasPatch('shown-in-each-run')) run.publishStatus(`continuing: ${describeWaitReason(run.ticket)}`);
+  if (input.carried) run.publishStatus(`continuing: ${describeWaitReason(run.ticket)}`);
+  else recordTicketOpened(run, input);
   const stopFollowing = followEpisodes(run);
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
     if (run.queries.length > 0 && !needsResults(run)) dropQueries(run);
@@ -103,7 +98,6 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
     else await runStage(run, () => stages[phase](run, inbox));
     await leaveGateIfDone(run);
     if (canEndRun(run) && checkNextRun(run)) await runStage(run, () => startNextRun(run, run.bookmark));
-    else if (run.queries.length === 0 && canContinueAsNew(run, inbox)) await continueInNewRun(run, inbox);
   }
   stopFollowing();
   dropQueries(run);
@@ -197,7 +191,7 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
   if (returned) return handOverReturn(run, returned);
   await recallPastIncidents(run);
   if (isPlaceOutdated(run)) await updatePlace(run);
-  const cause = (await checkUpstream(run)) ? getHeadline(run.ticket) : recordLead(run);
+  const cause = recordLead(run);
   const { ticket: filed } = run;
   const text = [
     ...(cause ? [cause] : []),
@@ -219,11 +213,11 @@ async function investigate(run: TicketRun, inbox: Inbox): Promise<void> {
   const isHinted = inbox.hinted;
   inbox.hinted = false;
   if (looksFixedByHand(run)) return startRecoveryCheck(run);
-  if (!followsOldRules() && mayReturn(run)) await testCause(run);
+  if (mayReturn(run)) await testCause(run);
   if (run.ticket.episodes && (await waitOutGap(run, inbox))) return;
   const hasRecovered = () => hasRecoveredAfterRepair(run.ticket) && !mayReturn(run) && !canVerifyAgain(run);
   if (hasRecovered() && !isHinted && !hasMessage(run, inbox)) return checkLastingRecovery(run, inbox, hasRecovered);
-  if ((await tryAutoClose(run, inbox)) || (await waitForUpstream(run, inbox))) return;
+  if (await tryAutoClose(run, inbox)) return;
   if (run.ticket.incident) {
     if (await waitForLead(run, inbox)) return;
     // This is decided only now, because an effect needs no person however often it occurs.
@@ -255,7 +249,7 @@ async function sendReminder(run: TicketRun): Promise<void> {
 
 async function finish(run: TicketRun): Promise<TicketResult> {
   const todos = collectTodos(run.ticket);
-  if (todos.length > 0 && hasPatch('leaves-todos')) run.updateState({ todos });
+  if (todos.length > 0) run.updateState({ todos });
   const { ticket } = run;
   const stopRequest = run.stopRequest;
   run.recordEvent({

@@ -11,7 +11,6 @@ import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { canHintHelp } from '../../src/domain/render/next-commands.js';
 import { formatConclusion } from '../../src/domain/render/workflow-details.js';
 import { toStoredInput } from '../../src/domain/stored-keys.js';
-import { listWaitingEffects } from '../../src/domain/summary/incident.js';
 import { isAwaitingAlerts } from '../../src/domain/ticket/alerts.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { mayBeFixedByHand } from '../../src/domain/ticket/manual-fix.js';
@@ -30,7 +29,6 @@ import {
   queryActivities,
   reasonerActivities,
 } from '../activity-options.js';
-import { followsOldRules, hasPatch } from '../patches.js';
 import { readChanges } from './changes.js';
 import { checkHandover } from './check-handover.js';
 import { conclude } from './conclude.js';
@@ -65,23 +63,22 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   const observation = observed.value;
   if (isHealthy(run, observation) && mayBeFixedByHand(run.ticket, run.now())) return startRecoveryCheck(run);
   if (observation.broken.length === 0 && !isAwaitingAlerts(run.ticket) && canVerifyAgain(run)) return verifyAgain(run);
-  if (hasPatch('first-looks')) await runInitialQueries(run, observation.firstLooks ?? [], observation);
+  await runInitialQueries(run, observation.firstLooks ?? [], observation);
   // A model reads the related tickets, of whose changes the gate sends no news.
-  const needsRelated = !followsOldRules() && run.ticket.incident !== undefined && canHintHelp(run.ticket);
+  const needsRelated = run.ticket.incident !== undefined && canHintHelp(run.ticket);
   if (needsRelated || isPlaceOutdated(run)) await updatePlace(run);
   if (run.ticket.incident?.lead) return;
-  // Older histories never have `isSearchable`, so they need no patch.
   if (run.ticket.memory?.isSearchable) await recallNewRunbooks(run);
   const runbooks = listRunbookQueries(run.ticket.memory?.runbooks ?? [], listCurrentEvidence(run.ticket));
   if (runbooks.length > 0) await runInitialQueries(run, runbooks, observation);
   // The first queries log what they find, so the log is read after them.
   const changeLog = observation.asksEarly && run.ticket.changes ? await readChanges(run, 'model') : undefined;
   collectResults(run);
-  if (run.ticket.retryRequest && hasPatch('retry-interrupts-reasoning')) return;
+  if (run.ticket.retryRequest) return;
   const seen: TurnObservation = { observation, others, changeLog };
   // Mark any advice sent with `medic ticket hint` as handled, because the model or the rules are about to read it. A new hint
   // withdraws the pending proposal, so an unmarked hint would withdraw the very proposal that it led to.
-  if (hasPatch('hint-read-by-the-turn')) inbox.hinted = false;
+  inbox.hinted = false;
   if (run.ticket.hypotheses.length === 0)
     run.updateState({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...observation.broken]) });
   // The rules get no changes, so they need not wait for them. Their handover or plan shows them to people.
@@ -102,9 +99,9 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
 
 /** A plan goes on whatever has happened meanwhile. Any other answer yields to another ticket's diagnosis, or to a symptom that it has not seen. */
 async function isOvertaken(run: TicketRun, { kind }: NextStep): Promise<boolean> {
-  if (kind === 'propose' && !followsOldRules()) return false;
+  if (kind === 'propose') return false;
   if (isPlaceOutdated(run)) await updatePlace(run);
-  const isIncomplete = kind === 'escalate' && !followsOldRules() && hasUnexplainedSymptoms(run.ticket);
+  const isIncomplete = kind === 'escalate' && hasUnexplainedSymptoms(run.ticket);
   return isIncomplete || run.ticket.incident?.lead !== undefined;
 }
 
@@ -170,9 +167,7 @@ async function observeState(
   run.recordEvent({ type: 'picture', evidence: id, lines, ...(clients && { clients }), ...(impact && { impact }) });
   const { broken, unknown } = seen;
   run.recordProgress(trackClusterState(run.ticket.progress, { broken: broken.map((v) => v.fingerprint), unknown }));
-  // Older Medic versions did not record `expected`, which lists explanations for apparent faults, such as planned
-  // stops.
-  return { ok: true, value: { ...seen, expected: seen.expected ?? [] } };
+  return result;
 }
 
 async function callReasoner(
@@ -193,7 +188,6 @@ function buildReasonerInput(run: TicketRun, { observation, others, changeLog }: 
   for (const one of keepStarts(observation.broken, ticket.violations)) seen.set(one.fingerprint, one);
   const expects = getExpectedCause(ticket);
   const { retry, episodes } = ticket;
-  const effects = followsOldRules() ? listWaitingEffects(ticket) : [];
   const passing = listPassing(ticket, observation);
   return {
     ticket: ticket.id,
@@ -223,9 +217,8 @@ function buildReasonerInput(run: TicketRun, { observation, others, changeLog }: 
     },
     expected: observation.expected,
     ...(observation.neighbours && { neighbours: observation.neighbours }),
-    others: others.filter((other) => effects.every((effect) => effect.ticket !== other.ticket)),
+    others,
     ...(run.related.length > 0 && { related: run.related }),
-    ...(effects.length > 0 && { effects }),
     ...(ticket.memory && { memory: ticket.memory }),
     todos: listKnownTodos(ticket),
     ...(changeLog && { changeLog }),

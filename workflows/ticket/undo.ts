@@ -11,7 +11,6 @@ import {
   markUndone,
 } from '../../src/domain/ticket/undo.js';
 import { catchActivityFailure, queryActivities } from '../activity-options.js';
-import { hasPatch } from '../patches.js';
 import { escalate } from './escalate.js';
 import { releaseTicketLease } from './gate.js';
 import type { StopRequest, TicketRun } from './run.js';
@@ -59,7 +58,6 @@ async function keepIfRollbackIsFutile(
   const plan = proposals.find(({ number }) => number === permits?.at(-1)?.proposal.number);
   const changedPaths = listRestoredPaths(steps);
   if (run.stopRequest || retryRequest || !plan?.probe || changedPaths.length === 0) return false;
-  if (!hasPatch('futile-rollback-is-skipped')) return false;
   const { cause } = plan;
   const probe = { ...plan.probe, id: run.allocateEvidenceId() };
   const sample = await catchActivityFailure(
@@ -96,7 +94,7 @@ async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<strin
   if (inverse.kind === 'none') return recordNothingToUndo(run, applied, inverse.why);
   if (inverse.kind === 'irreversible') return `${describe}: ${inverse.why}`;
   const permit = run.ticket.permits?.find(({ proposal }) => proposal.id === ran?.proposal);
-  if (!ran || !permit || !hasPatch('undo-runs-inverses'))
+  if (!ran || !permit)
     return `${describe}: this step was run by an older version of Medic and cannot be rolled back automatically`;
   const due = { step: buildRollbackStep(applied, inverse), number: ran.step, undoes: ran.at };
   const found = await catchActivityFailure(

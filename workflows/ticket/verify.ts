@@ -8,7 +8,6 @@ import { getLatest, msBetween } from '../../src/domain/ids.js';
 import type { ReturnedChange } from '../../src/domain/lasting/origin.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { fingerprint } from '../../src/domain/monitor/violation.js';
-import { judgeByLastSample } from '../../src/domain/old/failed-repair.js';
 import { listCheckedAlerts } from '../../src/domain/ticket/alerts.js';
 import {
   isCheckSettled,
@@ -23,7 +22,6 @@ import { listLastPlanSteps } from '../../src/domain/ticket/undo.js';
 import { listNewViolations, type VerificationSample } from '../../src/domain/ticket/verification.js';
 import type { QueryActivities } from '../activity-contract.js';
 import { queryActivities } from '../activity-options.js';
-import { hasPatch } from '../patches.js';
 import { awaitAlerts, requireClearedAlerts } from './await-alerts.js';
 import { compareFault } from './episodes.js';
 import { escalate, handOverReturn } from './escalate.js';
@@ -51,9 +49,7 @@ export async function verify(run: TicketRun): Promise<void> {
     // check that cause.
     isCauseOptional: getLastRepair(run)?.isOwnPlan && !getLastRepair(run)?.probe,
     hasFailed: (samples) =>
-      returned !== undefined ||
-      isUnchanged(run, repair, samples) ||
-      (isFailureSettled(repair, samples, run.ticket) && hasPatch('verification-ends-early')),
+      returned !== undefined || isUnchanged(run, repair, samples) || isFailureSettled(repair, samples, run.ticket),
     async takeSample(number, awaits) {
       const { probed, violations, ...sample } = await takeSample(run, `verify the repair: sample ${number}`, {
         cause: getCauseBeingVerified(run),
@@ -108,7 +104,7 @@ export async function verify(run: TicketRun): Promise<void> {
   }
 }
 
-/** Tickets without episodes waited for the deadline unless they had a probe, and their histories have to replay. */
+/** An agent's run has no episodes, and no failing check whose value could show that nothing has changed. */
 function isUnchanged(run: TicketRun, repair: RepairFacts, samples: readonly VerificationSample[]): boolean {
   if (repair.hasProbe || !run.ticket.episodes) return isProbeSettled(repair, samples, run.times.proof);
   const cause = getCauseBeingVerified(run);
@@ -208,7 +204,7 @@ function updateLastRepair(run: TicketRun, part: Partial<PastProposal>): void {
 /** A turn after the repair finds the cause gone, and so drops or refutes the hypothesis that turns out to be right. */
 function restoreRepairedCause(run: TicketRun): void {
   const { hypotheses, repairedCause } = run.ticket;
-  if (repairedCause && !hypotheses.includes(repairedCause) && hasPatch('repaired-cause-is-kept'))
+  if (repairedCause && !hypotheses.includes(repairedCause))
     run.updateState({ hypotheses: restoreHypothesis(hypotheses, repairedCause) });
 }
 
@@ -229,11 +225,9 @@ async function handleFailedVerification(
   violations: readonly Violation[],
 ): Promise<void> {
   const repair = getRepairFacts(run);
-  const isCurrent = hasPatch('working-repairs-are-kept');
-  const outcome = isCurrent ? judgeFailedRepair(repair, samples) : judgeByLastSample(repair, samples);
   const fresh = listNewViolations(repair.before, samples);
   const noHelp = `the repair did not help: ${reason}`;
-  switch (outcome) {
+  switch (judgeFailedRepair(repair, samples)) {
     case 'harmful':
       if (run.ticket.applied.at(-1)?.publish?.sync)
         return escalate(
@@ -245,7 +239,7 @@ async function handleFailedVerification(
     case 'ineffective':
       return run.transition('ineffective', noHelp);
     case 'symptom-remains':
-      return hasPatch('removed-causes-stay-removed') ? keepRepair(run, reason) : run.transition('ineffective', noHelp);
+      return keepRepair(run, reason);
     case 'new-failure': {
       const own = investigateNewFailure(run, { fresh, violations, reason });
       // The repair stays. But a service that was never healthy in between may have been broken by it.
@@ -253,7 +247,7 @@ async function handleFailedVerification(
       return isSuspect ? suspendPreApprovals(run, own) : undefined;
     }
     case 'helped':
-      if (isCurrent) updateLastRepair(run, { isKept: true });
+      updateLastRepair(run, { isKept: true });
       run.recordRepairFailure(
         `the repair fixed the cause and stays in place, but some health checks still fail: ${reason}`,
       );

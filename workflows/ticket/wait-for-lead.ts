@@ -1,6 +1,5 @@
 import { condition } from '@temporalio/workflow';
 import { msBetween, type TicketId } from '../../src/domain/ids.js';
-import { followsOldRules } from '../patches.js';
 import { hasMessage } from './idle.js';
 import type { Inbox } from './inbox.js';
 import { notify } from './notify.js';
@@ -44,7 +43,7 @@ export async function waitForLead(run: TicketRun, inbox: Inbox): Promise<boolean
     : `the checks of ${run.expected}, which have begun to fail`;
   const summary = `waiting for ${lead?.ticket ?? other}`;
   run.publishStatus(summary);
-  const isWoken = () => hasMessage(run, inbox) || isPlaceOutdated(run) || (!followsOldRules() && canAutoClose(run));
+  const isWoken = () => hasMessage(run, inbox) || isPlaceOutdated(run) || canAutoClose(run);
   await condition(isWoken, forMs, { summary });
   run.updateState({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   await updatePlace(run);
@@ -66,7 +65,7 @@ export async function followTicket(run: TicketRun, lead: TicketId): Promise<bool
 /** Drops a new plan if another ticket's makes all of its changes, and waits for that ticket. Returns whether it did. */
 export async function mergePlan(run: TicketRun): Promise<boolean> {
   const { pending, incident } = run.ticket;
-  if (followsOldRules() || !incident || !pending || pending.proposal.by) return false;
+  if (!incident || !pending || pending.proposal.by) return false;
   await updatePlace(run, { hasNewPlan: true });
   const lead = run.ticket.incident?.lead?.ticket;
   if (!lead) return false;

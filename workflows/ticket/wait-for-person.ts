@@ -1,15 +1,11 @@
 import { condition } from '@temporalio/workflow';
 import { type Instant, msBetween } from '../../src/domain/ids.js';
 import { isAlert } from '../../src/domain/monitor/violation.js';
-import { findAlertCover } from '../../src/domain/old/alert-cover.js';
 import { getNextPageDecision, isLeftToAlert } from '../../src/domain/paging/record.js';
 import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
 import { listUrgentAlerts } from '../../src/domain/ticket/second-responder.js';
 import { addMs, listUpcomingWaitEvents, type ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
-import { isHistoryTooLong } from '../old/next-run.js';
-import { followIncidentByOldRules } from '../old/page-again.js';
-import { followsOldRules } from '../patches.js';
 import { checkNextRun, isNextRunDue, startNextRun } from './next-run.js';
 import { notify, pageAgain } from './notify.js';
 import { isPlaceOutdated, updatePlace } from './place.js';
@@ -48,19 +44,18 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
   let chain = resumed?.chain ?? (run.waitsOn ? [] : (run.times.escalation ?? []));
   let remindAt = resumed?.remindAt ?? nextReminder();
   const isInterrupted = () => isWoken() || run.gateNews.has('uncovered') || isPlaceOutdated(run) || isNextRunDue(run);
-  const getPageTime = () => (followsOldRules() ? null : getNextPageDecision(run.ticket));
+  const getPageTime = () => getNextPageDecision(run.ticket);
   for (;;) {
     if (isWoken()) {
       if (await shouldKeepWaiting()) continue;
       return;
     }
-    if (isHistoryTooLong()) return;
     if (checkNextRun(run)) {
       await startNextRun(run, { person: { since, remindAt, chain, noted: [...noted] } }, started);
       continue;
     }
     if (isPlaceOutdated(run)) {
-      await (followsOldRules() ? followIncidentByOldRules(run, notice) : updatePlace(run));
+      await updatePlace(run);
       continue;
     }
     const { withheldPage } = run.ticket;
@@ -108,8 +103,8 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
  * @param noted - The alerts for which the findings have been sent.
  */
 async function waitBehindAlert(run: TicketRun, isWoken: () => boolean, noted: Set<string>): Promise<void> {
-  const isInterrupted = () => isWoken() || isHistoryTooLong() || isNextRunDue(run) || isPlaceOutdated(run);
-  const isUncovered = () => !(followsOldRules() ? findAlertCover(run.ticket) : isLeftToAlert(run.ticket, run.now()));
+  const isInterrupted = () => isWoken() || isNextRunDue(run) || isPlaceOutdated(run);
+  const isUncovered = () => !isLeftToAlert(run.ticket, run.now());
   const listNew = () => listUrgentAlerts(run.ticket).filter((alert) => !noted.has(alert));
   run.ahead = [];
   await condition(() => isInterrupted() || isUncovered() || listNew().length > 0);

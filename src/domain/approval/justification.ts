@@ -13,8 +13,6 @@ export interface ProposalEvidence {
   readonly evidence: readonly Evidence[];
   /** The causes whose repair Medic can verify. If empty, they are unknown, and all but `other` are accepted. */
   readonly causes: readonly string[];
-  /** Set to replay a ticket from when a plan without a probe had to name a second cause. */
-  readonly needsAlternative?: boolean;
 }
 
 /**
@@ -168,9 +166,9 @@ function checkRefutationTest(
 }
 
 /** The approver is told that the alternative was weighed, so it must have been. */
-function checkAlternative(draft: ProposalDraft, { hypotheses, needsAlternative }: ProposalEvidence): string[] {
+function checkAlternative(draft: ProposalDraft, { hypotheses }: ProposalEvidence): string[] {
   const { alternative } = draft;
-  if (!alternative) return needsAlternative ? ['the proposal names no alternative cause that was considered'] : [];
+  if (!alternative) return [];
   const name = formatCause(alternative.cause);
   if (name === formatCause(draft.cause)) return ["the proposal's alternative cause is the same as its proposed cause"];
   const other = findHypothesis(hypotheses, alternative.cause);

@@ -36,8 +36,6 @@ export const followsFromOutage = ({ violations }: Ticket, { fingerprint, causedB
 export interface Arrival {
   readonly added: readonly Violation[];
   readonly at: Instant;
-  /** Version 0.5 also took the symptom that had ended the previous episode for one that was settling. */
-  readonly isOldRun: boolean;
 }
 
 /**
@@ -46,7 +44,7 @@ export interface Arrival {
  *
  * @param ticket - The ticket before `added` has joined its violations.
  */
-export function measureGaps(ticket: Ticket, episodes: Episodes, { added, at, isOldRun }: Arrival): Gaps {
+export function measureGaps(ticket: Ticket, episodes: Episodes, { added, at }: Arrival): Gaps {
   const { violations, cleared, lastActAt } = ticket;
   const known = listAllViolations(ticket).map(({ fingerprint }) => fingerprint);
   let gaps = filterGaps(episodes.gaps, (_, fingerprint) => known.includes(fingerprint));
@@ -56,7 +54,7 @@ export function measureGaps(ticket: Ticket, episodes: Episodes, { added, at, isO
     const last = violations.length === 0 ? (own ?? cleared.at(-1)) : own;
     if (!last || violations.some(isSame)) continue;
     // A node takes a moment to settle when an outage begins, and again after its repair.
-    const isOfEpisode = (isOldRun ? last.at : last.violation.since) >= episodes.since;
+    const isOfEpisode = last.violation.since >= episodes.since;
     const isSettling =
       (violations.length > 0 && isOfEpisode && msBetween(episodes.since, last.at) <= SYMPTOM_WINDOW_MS) ||
       (lastActAt !== null && last.at > lastActAt && followsFromOutage(ticket, symptom));

@@ -116,11 +116,7 @@ export function chooseResponse(ticket: Ticket, evidence: FreshEvidence, at: Inst
 }
 
 /** This is the only rule for a fault that comes back. */
-export function respondToComparison(
-  ticket: Ticket,
-  { likeness, returned }: FreshEvidence,
-  at: Instant,
-): EpisodeResponse {
+function respondToComparison(ticket: Ticket, { likeness, returned }: FreshEvidence, at: Instant): EpisodeResponse {
   const { isUnchecked, skipped, comparison } = getEpisodes(ticket);
   const isWaiting = isWaitingForPerson(ticket);
   const isDifferent = likeness === 'different';
@@ -143,7 +139,7 @@ export function respondToComparison(
 }
 
 /** The diagnosis may be incomplete, but nothing contradicts it, so it stays if a limit has been reached. */
-export function investigateInDoubt(ticket: Ticket, likeness: Likeness, at: Instant): EpisodeResponse {
+function investigateInDoubt(ticket: Ticket, likeness: Likeness, at: Instant): EpisodeResponse {
   const limit = findRateLimit(ticket, at) ?? findDoubtLimit(ticket, likeness, at);
   return limit ? { kind: 'keep', limit } : { kind: 'investigate' };
 }

@@ -57,7 +57,7 @@ export function describePresence(ticket: Ticket, unitMs: number): LocalPresence 
   };
 }
 
-export function describeOutline(ticket: Ticket, unitMs: number, stage: Outline['stage']): LocalOutline {
+function describeOutline(ticket: Ticket, unitMs: number, stage: Outline['stage']): LocalOutline {
   const { violations, pending, applied, proposals, proof, phase } = ticket;
   const symptoms = listAllViolations(ticket);
   const onNodes = symptoms.flatMap(({ target, host }) => (target && target !== CLUSTER ? { target, host } : []));

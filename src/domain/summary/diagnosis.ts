@@ -73,7 +73,7 @@ export const listBlamingTickets = (
 export const findBlamedUpstream = ({ upstream }: Ticket): Upstream | undefined =>
   upstream?.state === 'over' ? undefined : upstream;
 
-export const describeUpstream = (subject: string, { service, ticket, state }: Upstream): string =>
+const describeUpstream = (subject: string, { service, ticket, state }: Upstream): string =>
   `${subject} depends on ${service}, which ${state === 'down' ? 'is' : 'was'} down${ticket ? ` (${ticket})` : ''}`;
 
 function blameUpstream(subject: string, upstream: Upstream): Diagnosis {

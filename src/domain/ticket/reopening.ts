@@ -42,7 +42,6 @@ export const hasNewSymptoms = (ticket: Ticket): boolean =>
   hasUnexplainedSymptoms(ticket) || ticket.episodes?.due !== undefined;
 
 export interface SymptomChange {
-  readonly at: Instant;
   /** New symptoms, and known ones whose severity rose. */
   readonly added: readonly Violation[];
   readonly cleared: readonly Violation[];
@@ -55,12 +54,11 @@ export interface SymptomChange {
  */
 export function triageSymptoms(
   ticket: Ticket,
-  { at, added, cleared }: SymptomChange,
-  isUnexplained: (ticket: Ticket, symptom: Violation, at: Instant) => boolean,
+  { added, cleared }: SymptomChange,
 ): Pick<Ticket, 'severity' | 'symptom' | 'symptomLog'> {
   const log = getLog(ticket);
   const replaced = new Set([...added, ...cleared].map(({ fingerprint }) => fingerprint));
-  const fresh = [...added.filter((symptom) => isUnexplained(ticket, symptom, at)), ...listUndiagnosed(ticket, cleared)];
+  const fresh = [...added.filter((symptom) => needsLook(ticket, symptom)), ...listUndiagnosed(ticket, cleared)];
   const worst = findWorst(added);
   const isWorse = worst !== undefined && isMoreSevere(worst.severity, ticket.severity);
   return {
@@ -189,7 +187,7 @@ export function withoutSymptoms(ticket: Ticket, gone: readonly Violation[]): Par
 const MAX_ELSEWHERE = 200;
 
 /** A failure of the pod that replaced a failing one is the same symptom again. Fresh evidence says whose fault it is. */
-export const isOnReplacement = (ticket: Ticket, { invariant, target, node }: Violation): boolean =>
+const isOnReplacement = (ticket: Ticket, { invariant, target, node }: Violation): boolean =>
   ticket.episodes !== undefined &&
   node === 'replaceable' &&
   listAllViolations(ticket).some(

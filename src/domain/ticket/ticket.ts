@@ -59,9 +59,7 @@ export interface Ticket {
   readonly explainedBy?: TicketId;
   /** The fingerprints of the symptoms that another ticket has, although they are in this one's scope. */
   readonly elsewhere?: readonly string[];
-  /** This field and `upstream` are set only on tickets of version 0.3. */
-  readonly dependsOn?: readonly string[];
-  /** The service whose outage this ticket is, or was, taken to be a symptom of. */
+  /** Set only by version 0.3: the service whose outage this ticket is, or was, taken to be a symptom of. */
   readonly upstream?: Upstream;
   /** The page that was not sent, because an alert or another ticket has paged for the same fault. */
   readonly withheldPage?: {
@@ -287,8 +285,6 @@ export interface TicketSettings {
   readonly listsChanges?: true;
   /** The task queue of the service's owner at that time. Set only if there may be several workers. */
   readonly ownerQueue?: string;
-  /** Recorded only by version 0.3. */
-  readonly dependsOn?: readonly string[];
   /** The deployment-specific parts of the model's prompt. Missing in tickets from older versions. */
   readonly promptInputs?: PromptInputs;
   /** Settings for displaying the ticket in the Temporal UI. Missing in tickets from older versions. */
@@ -343,7 +339,6 @@ export function openTicket(input: NewTicketInput, admission: TicketSettings): Ti
     ...(input.elsewhere && { elsewhere: input.elsewhere }),
     ...(admission.joinsIncidents && { incident: ALONE }),
     ...(admission.listsChanges && { changes: UNREAD_CHANGES }),
-    ...(admission.dependsOn && { dependsOn: admission.dependsOn }),
     symptom: worst?.message ?? 'no symptom was given',
     severity: worst?.severity ?? 'info',
     violations: input.violations,

@@ -66,8 +66,6 @@ export interface VerificationRule extends StreakRule {
   /** The shorter streak that is enough if its last sample has complete evidence. */
   readonly byEvidence?: StreakRule;
   readonly deadlineMs: number;
-  /** Lets a healthy streak run past the deadline until it succeeds or fails. Missing in older tickets. */
-  readonly letsRowEnd?: boolean;
   /** Lets a healthy sample pass if the cause cannot be checked, but never if the cause is still present. */
   readonly isCauseOptional?: boolean;
 }
@@ -109,8 +107,8 @@ export function evaluateVerification(
   const needed = short ? Math.max(short.samples, inRow + 1) : rule.samples;
   const latest = samples.at(-1);
   const reason = latest?.reason ?? 'no health sample has been taken yet';
-  const shouldContinue =
-    rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
+  // A healthy streak runs past the deadline, until it succeeds or fails.
+  const shouldContinue = row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
   if (elapsedMs < rule.deadlineMs || shouldContinue) return { result: 'open', inRow, needed, reason };
   return { result: getResultAtDeadline(latest), inRow, needed, reason };
 }

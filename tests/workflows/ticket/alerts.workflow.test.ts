@@ -149,22 +149,6 @@ describe('a ticket without a repair', () => {
     lookAtPicture: async (input) => ({ ...(await mocks.lookAtPicture(input)), broken: [] }),
   });
 
-  it('investigates once an alert that version 0.4 marked as flapping, and closes after twice its gap', () => {
-    const violations: Violation[] = [{ ...ALERT, isFlapping: true }];
-    const think = async () =>
-      buildReasonerResult({ kind: 'conclude', conclusion: 'transient', why: 'none', evidence: [evidenceId(1)] }, false);
-    return runTicket({ violations, override: (mocks) => ({ ...withPassingChecks(mocks), think }) }, async (ticket) => {
-      const moves = await ticket.moves();
-      for (const change of ['cleared', 'added', 'cleared', 'added', 'cleared']) {
-        await ticket.report({ at: new Date().toISOString(), [change]: violations });
-        await ticket.advance(40 * MINUTE_MS);
-      }
-      expect(await ticket.moves()).toEqual(moves);
-      await ticket.advance(41 * MINUTE_MS);
-      expect((await ticket.status()).phase).toBe('self-cleared');
-    });
-  });
-
   it.each(['transient', 'monitoring-fault'] as const)('is not closed as %s while its alert fires', (conclusion) => {
     const think = async () =>
       buildReasonerResult({ kind: 'conclude', conclusion, why: 'all checks pass', evidence: [evidenceId(1)] }, false);

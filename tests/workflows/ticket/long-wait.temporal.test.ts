@@ -25,6 +25,7 @@ import { withHome } from '../../src/evidence/home.js';
 import { buildAuthority, createPersonWithKey } from '../../src/policy/people.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
+import { editBundle, FROZEN_TICKETS } from '../edited-bundle.js';
 import { createLampHarness, type LampHarness } from '../lamp-harness.js';
 import { decide, signedBy, tryDecision } from '../ticket-answers.js';
 import {
@@ -169,12 +170,17 @@ describe('a plan that waits through several runs', () => {
   const [EVA, BEN] = [createPersonWithKey('eva', 'lead'), createPersonWithKey('ben', 'lead')];
 
   /** The plan needs two signatures, and its service is frozen. */
-  function withPlan(work: (ticket: TicketHandle, lamp: LampHarness) => Promise<void>): Promise<void> {
+  function createLamp(): LampHarness {
     const lamp = createLampHarness();
     lamp.authority = buildAuthority([EVA, BEN]);
     lamp.inverse = { kind: 'irreversible', why: 'the test says so' };
     lamp.gateIsOpen = false;
-    const times = { remindMs: 200, expireMs: 600_000, gateGiveUpMs: 600_000 };
+    return lamp;
+  }
+  const times = { remindMs: 200, expireMs: 600_000, gateGiveUpMs: 600_000 };
+
+  function withPlan(work: (ticket: TicketHandle, lamp: LampHarness) => Promise<void>): Promise<void> {
+    const lamp = createLamp();
     return withLongWaitTicket({ activities: lamp.activities, times }, (ticket) => work(ticket, lamp)).finally(
       lamp.close,
     );
@@ -201,6 +207,37 @@ describe('a plan that waits through several runs', () => {
       }),
     120_000,
   );
+
+  it("moves from the code of version 0.6.0 to today's with its request and its approvals, and runs once", async () => {
+    const lamp = createLamp();
+    const input = ticketInput(times);
+    const ticket = temporal.client.workflow.getHandle(ticketWorkflowId(input.filing.id)) as TicketHandle;
+    async function approveOnce(queue: string) {
+      await startTicket(temporal, { input, queue });
+      const request = await waitForApprovalRequest(ticket);
+      await decide(ticket, signedBy(EVA, request));
+      return request;
+    }
+    const queue = 'moved';
+    try {
+      const bundlePath = editBundle(FROZEN_TICKETS);
+      const request = await temporal.withWorker(lamp.activities, approveOnce, { queue, bundlePath });
+      const finish = async () => {
+        await waitForContinueAsNew(ticket, 1);
+        expect(await waitForApprovalRequest(ticket)).toMatchObject({ ...request, approvals: [{ by: 'eva' }] });
+        lamp.gateIsOpen = true;
+        await decide(ticket, signedBy(BEN, request));
+        expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
+        expect((await queryTimeline(ticket)).filter(({ type }) => type === 'asked')).toHaveLength(1);
+      };
+      await temporal.withWorker(lamp.activities, finish, { queue });
+      expect((await ticket.describe()).searchAttributes.TemporalChangeVersion).toEqual(['ticket-baseline-4']);
+      expect(lamp.commandCount()).toBe(1);
+      expect(await listReplayErrors(ticket)).toEqual([]);
+    } finally {
+      lamp.close();
+    }
+  }, 120_000);
 
   it.each([0, 1])(
     'loses its approvals when a later run is reset, and %d more runs follow',

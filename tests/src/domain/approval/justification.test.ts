@@ -40,12 +40,11 @@ describe('proposal validation before the policy decision', () => {
     ).toEqual([]);
   });
 
-  it('needs no alternative cause, except to replay an older ticket', () => {
+  it('needs no alternative cause', () => {
     const hypotheses = buildHypotheses(update(dead, 'supported', 0.9, [2]));
     const grounds = { hypotheses, evidence: collectedEvidence, causes: CAUSES };
     const draft = { ...DRAFT, alternative: undefined };
     expect(listMissingJustification(draft, grounds)).toEqual([]);
-    expect(listMissingJustification(draft, { ...grounds, needsAlternative: true })).toHaveLength(1);
   });
 
   it('does not accept a document as the refutation test', () => {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { openEpisodes } from '../../../../src/domain/episodes/episodes.js';
 import { toSymptomId } from '../../../../src/domain/monitor/violation.js';
-import { describePage as describeOldPage } from '../../../../src/domain/old/told.js';
 import { decidePage } from '../../../../src/domain/paging/decide.js';
 import { describePage } from '../../../../src/domain/paging/facts.js';
 import { getNextPageDecision, listEntries, recordPage } from '../../../../src/domain/paging/record.js';
@@ -144,7 +143,9 @@ it('pages for a handover after a page in the middle of a repair', () => {
 });
 
 it('does not repeat a page that version 0.5 sent', () => {
-  const told = describeOldPage(TICKET, 'escalated', at(1));
+  // As that version recorded them for TICKET.
+  const [cause, symptom] = ['07487112437c1d94', '3ccdfa0833293fc2'];
+  const told = { topics: [cause, symptom, `handover ${cause}`], at: at(1), severity: 'high', cause };
   expect(decide({ ...TICKET, ...HANDOVER, episodes: { ...TICKET.episodes, told } })).toBe('spared by page');
 });
 

@@ -7,7 +7,6 @@ import {
   hasNewSymptoms,
   listLeftOut,
   markHandled,
-  needsLook,
   triageSymptoms,
   withoutSymptoms,
 } from '../../../../src/domain/ticket/reopening.js';
@@ -29,7 +28,7 @@ const TICKET = openTicket({ ...filing, at: at(0), violations: [FIRST] }, admissi
 
 const addViolation = (ticket: Ticket, added: Violation): Ticket => ({
   ...ticket,
-  ...triageSymptoms(ticket, { at: added.since, added: [added], cleared: [] }, needsLook),
+  ...triageSymptoms(ticket, { added: [added], cleared: [] }),
   violations: mergeViolations(ticket.violations, [added]),
 });
 
@@ -142,11 +141,8 @@ describe('symptoms that share a cause', () => {
     const update = buildHypothesisUpdate('process-dead', 'open');
     const { hypotheses } = updateHypotheses([], [update], { turn: 1, known: new Set() });
     const recover = (left: Violation) =>
-      triageSymptoms(
-        { ...TICKET, hypotheses, violations: [FIRST, left] },
-        { at: at(9), added: [], cleared: [FIRST] },
-        needsLook,
-      ).symptomLog?.unhandled;
+      triageSymptoms({ ...TICKET, hypotheses, violations: [FIRST, left] }, { added: [], cleared: [FIRST] }).symptomLog
+        ?.unhandled;
     expect(recover(other)).toEqual([other]);
     expect(recover(violation('pending-peers', null))).toEqual([]);
   });

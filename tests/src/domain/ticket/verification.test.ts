@@ -63,11 +63,10 @@ describe('the verification result', () => {
   });
 
   it('lets a healthy streak that began before the deadline run until it passes or fails', () => {
-    const rule = { ...RULE, letsRowEnd: true };
-    expect(evaluateVerification(buildHealthySamples(5), rule, 46_000).result).toBe('open');
-    expect(evaluateVerification(buildHealthySamples(6), rule, 47_000).result).toBe('healthy');
+    expect(evaluateVerification(buildHealthySamples(5), RULE, 46_000).result).toBe('open');
+    expect(evaluateVerification(buildHealthySamples(6), RULE, 47_000).result).toBe('healthy');
     const broken = [...buildHealthySamples(5), sample(5, { healthy: 'no', reason: 'tikv-2 is Down' })];
-    expect(evaluateVerification(broken, rule, 47_000).result).toBe('unhealthy');
+    expect(evaluateVerification(broken, RULE, 47_000).result).toBe('unhealthy');
   });
 
   it('skips samples delayed by a busy machine, but does not wait forever', () => {
@@ -76,9 +75,8 @@ describe('the verification result', () => {
     expect(evaluateVerification(everySecond.slice(0, 10), RULE, 10_000)).toMatchObject({ result: 'open', inRow: 5 });
     expect(evaluateVerification(everySecond, RULE, 11_000).result).toBe('healthy');
     const only = [sample(0), ...Array.from({ length: 90 }, (_, i) => sample(i + 1, late))];
-    const rule = { ...RULE, letsRowEnd: true };
-    expect(evaluateVerification(only, rule, 89_999)).toMatchObject({ result: 'open', inRow: 1 });
-    expect(evaluateVerification(only, rule, 90_000).result).toBe('unknown');
+    expect(evaluateVerification(only, RULE, 89_999)).toMatchObject({ result: 'open', inRow: 1 });
+    expect(evaluateVerification(only, RULE, 90_000).result).toBe('unknown');
   });
 
   it('is unhealthy at the deadline when a check is known to be failing', () => {
