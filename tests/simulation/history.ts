@@ -8,6 +8,8 @@ export interface History {
   readonly workers?: number;
   /** Makes workflows start a new run after this many events, so that it happens in every phase. */
   readonly maxHistoryEvents?: number;
+  /** Until this time, each run of a ticket begins on the frozen code of version 0.6.0. */
+  readonly upgradeAtS?: number;
   /** How many of the two nodes of `shop` must stay up. By default, none. */
   readonly minUp?: number;
   /** People first try to approve alone where a plan needs two of them. */
@@ -126,6 +128,7 @@ export const describeHistory = (history: History): string[] => [
   ...(history.pageForAlerts ? ['alerts reach only Medic'] : []),
   ...(history.workers ? [`workers with a shared store: ${history.workers}`] : []),
   ...(history.maxHistoryEvents ? [`a new run every ${history.maxHistoryEvents} events`] : []),
+  ...(history.upgradeAtS ? [`tickets of version 0.6.0 until ${formatTime(history.upgradeAtS)}`] : []),
   ...(history.approvesAlone ? ['people approve alone'] : []),
   ...(history.minUp ? [`nodes of shop that must stay up: ${history.minUp}`] : []),
   ...history.events.map((event) => `${formatTime(event.atS)} ${describeEvent(history, event)}`),

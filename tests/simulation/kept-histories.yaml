@@ -9,6 +9,26 @@ each-kind-of-repair-works:
     - { kind: fault, atS: 400, lastsS: 200, node: orders/app-1, cause: deadlock, check: process-running }
     - { kind: fault, atS: 620, lastsS: 200, node: shop/app-1, cause: setting, alert: critical HighErrorRate /search }
 
+a-frozen-ticket-runs-beside-one-of-today:
+  upgradeAtS: 300
+  workers: 2
+  repairs: 2
+  events:
+    - { kind: approvers, atS: 0, lastsS: 480, mood: absent }
+    - { kind: fault, atS: 180, lastsS: 900, node: orders/app-1, cause: deadlock, check: errors-high }
+    - { kind: restart, atS: 300, lastsS: 10 }
+    - { kind: fault, atS: 330, lastsS: 750, node: shop/web-1, cause: release, check: errors-high }
+
+a-frozen-ticket-moves-to-todays-code-with-its-plan:
+  upgradeAtS: 300
+  maxHistoryEvents: 120
+  repairs: 1
+  maxPages: 1
+  events:
+    - { kind: approvers, atS: 0, lastsS: 900, mood: absent }
+    - { kind: fault, atS: 180, lastsS: 1200, node: shop/web-1, cause: setting, check: errors-high }
+    - { kind: restart, atS: 300, lastsS: 10, isKilled: true }
+
 options-of-handovers-are-run:
   workers: 2
   repairs: 2

@@ -108,8 +108,8 @@ async function printShrunk(trial: Trial, violations: readonly Breach[]): Promise
   });
   printFailure('Shrunk:', short, [violation]);
   const events = short.events.map((event) => `    - ${stringify(event, { collectionStyle: 'flow', lineWidth: 0 })}`);
-  const keys = (['pageForAlerts', 'workers', 'maxHistoryEvents', 'minUp', 'approvesAlone'] as const).map((key) =>
-    short[key] ? `  ${key}: ${short[key]}\n` : '',
+  const keys = (['pageForAlerts', 'workers', 'maxHistoryEvents', 'upgradeAtS', 'minUp', 'approvesAlone'] as const).map(
+    (key) => (short[key] ? `  ${key}: ${short[key]}\n` : ''),
   );
   console.log(`To keep it:\n${keys.join('')}  events:\n${events.join('')}`);
 }

@@ -32,7 +32,8 @@ export async function runHistory(history: History): Promise<RunRecord> {
   const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'medic-simulation-'));
   const record = new RunRecord(history);
   const world = new World(record);
-  const temporal = new SimulatedTemporal({ maxHistoryEvents: history.maxHistoryEvents });
+  const { maxHistoryEvents, upgradeAtS = 0 } = history;
+  const temporal = new SimulatedTemporal({ maxHistoryEvents, upgradeAtMs: START_MS + upgradeAtS * 1_000 });
   const onError = (error: unknown) => void record.errors.push((error as Error).stack ?? String(error));
   beginHistory({ answer: createHttpServers(world), onError });
   await clock.drive(new Run(world, temporal, folder).play(), () => temporal.listAlarms()).catch(onError);

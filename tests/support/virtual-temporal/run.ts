@@ -29,6 +29,7 @@ export interface RunOptions {
 /** What a run needs from its server. */
 interface RunServer {
   readonly maxHistoryEvents: number;
+  readonly upgradeAtMs: number;
   tick(): number;
   track(work: Promise<void>): Promise<void>;
   findWorker(options: RunOptions, activityQueue?: string): VirtualWorker | undefined;
@@ -160,13 +161,17 @@ export class VirtualRun {
   private async runTask(): Promise<void> {
     // Temporal delivers the signals and updates of a task before its other jobs.
     const jobs = this.jobs.splice(0).sort((a, b) => Number(isMessage(b)) - Number(isMessage(a)));
+    // A replay has only the patches that its history names, so replaying the first task chooses the frozen ticket.
+    const beginsFrozen =
+      this.historyLength === 1 && this.options.workflowType === 'ticket' && this.startedAt < this.server.upgradeAtMs;
+    if (beginsFrozen) jobs.unshift({ notifyHasPatch: { patchId: 'ticket-baseline-3' } });
     // An activity's start is written together with its result.
     this.historyLength += EVENTS_PER_TASK + jobs.length + jobs.filter((job) => job.resolveActivity).length;
     const moment = {
       at: this.server.tick(),
       historyLength: this.historyLength,
       continueAsNewSuggested: this.historyLength >= this.server.maxHistoryEvents,
-      isReplaying: false,
+      isReplaying: beginsFrozen,
     };
     await this.pending.perform(jobs, moment, null);
     this.historyLength += this.commands.length;

@@ -19,14 +19,17 @@ export class VirtualServer {
   readonly errors: unknown[] = [];
   private readonly taskMs: number;
   readonly maxHistoryEvents: number;
+  readonly upgradeAtMs: number;
 
   /**
    * @param options.taskMs - How long a workflow task takes. Above zero, events can be ordered by their times.
    * @param options.maxHistoryEvents - The length of history at which continue-as-new is suggested.
+   * @param options.upgradeAtMs - A ticket's run that begins before this time is one of version 0.6.0, on the frozen code.
    */
-  constructor({ taskMs = 0, maxHistoryEvents = 4_096 } = {}) {
+  constructor({ taskMs = 0, maxHistoryEvents = 4_096, upgradeAtMs = 0 } = {}) {
     this.taskMs = taskMs;
     this.maxHistoryEvents = maxHistoryEvents;
+    this.upgradeAtMs = upgradeAtMs;
   }
 
   /** Puts `Date` and `until` on this server's clock, until the returned function is called. */
