@@ -25,7 +25,7 @@ jobs:
         suites:
           - core
           - machines packs
-          - instance model upgrade
+          - instance model
           - tools web install
           - containers
           - kubernetes

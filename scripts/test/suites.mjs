@@ -26,6 +26,8 @@ export const SUITES = {
     files: [...machines('hosts', 'changes'), 'tests/bench/kills', 'tests/src/host/old-hosts'],
     prepare: ['hosts'],
   },
+  upgrade: { isCore: true, files: ['tests/compatibility/pending-approval', 'tests/compatibility/running-instance'] },
+  injection: { isCore: true, solitary: ['tests/workflows/obedient-model'] },
   machines: {
     files: [...machines('cluster', 'machines', 'network'), 'tests/src/drift/runners'],
     tolerant: [
@@ -55,8 +57,7 @@ export const SUITES = {
       'tests/workflows/disk-full',
     ],
   },
-  model: { files: e2e('model', 'model-faults'), solitary: ['tests/workflows/obedient-model'] },
-  upgrade: { files: ['tests/compatibility/pending-approval', 'tests/compatibility/running-instance'] },
+  model: { files: e2e('model', 'model-faults') },
   tools: {
     files: ['tests/src/tools/alert-rules'],
     tolerant: ['tests/src/tools/monitoring', 'tests/src/evidence/object-store'],
