@@ -64,7 +64,7 @@ interface CommandFinding extends Classification {
   readonly reason?: string;
 }
 
-const ROUTINE_REASON = 'the command is routine, and destroys nothing';
+const ROUTINE_REASON = 'the command is a change that is listed as routine';
 
 function classifyCommand(command: string, { host, rules }: OfflineRules): CommandFinding {
   const call = { kind: 'shell', host, command } as const;

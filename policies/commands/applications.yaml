@@ -18,13 +18,14 @@
   notRead: /srv/app/run.php
 
 # Laravel, Symfony, Nextcloud and Magento. `occ files:scan` drops the shares of files on a disk that is not mounted.
+# Clearing an application's cache can empty a store that also holds its sessions or jobs.
 - program: php<version>
   routine: |
     {<path>/,}artisan {config,route,view,event}:{clear,cache} [-n | --no-interaction]
-    {<path>/,}artisan {cache:clear,optimize,optimize:clear,clear-compiled,storage:link,up} [-n | --no-interaction]
-    {<path>/,}artisan (queue:restart | queue:retry <id>... | horizon:{terminate,continue} | octane:reload)
+    {<path>/,}artisan {optimize,clear-compiled,storage:link,up} [-n | --no-interaction]
+    {<path>/,}artisan (queue:restart | horizon:{terminate,continue} | octane:reload)
     {<path>/,}artisan {about,--version,migrate:status,queue:failed,horizon:status,schedule:list,route:list}
-    {<path>/,}bin/console {about,cache:clear,cache:warmup,messenger:stop-workers} [--env <id> | --no-{debug,warmup}]...
+    {<path>/,}bin/console {about,cache:warmup,messenger:stop-workers} [--env <id> | --no-{debug,warmup}]...
     {<path>/,}occ (status | check | app:list | maintenance:mode --off | db:add-missing-indices)
     {<path>/,}bin/magento {cache:{clean,status},indexer:{reindex,status},maintenance:{disable,status}} [<id>...]
 
@@ -34,14 +35,10 @@
     doctrine:{database:drop,schema:drop,fixtures:load} | trashbin:cleanup | versions:cleanup | setup:uninstall
   changesCredentials: key:generate | passport:keys | user:{add,delete,resetpassword} | admin:user:create
 
-- program: phpenmod
-  routine: "[-v <name> | -s <id>]... <id>..."
-
 - program: wp
   options: --path=<path> | --{allow-root,skip-plugins,skip-themes,quiet} | --format=<id>
   routine: |
-    {cache,rewrite} flush | transient delete --expired | cron event run --due-now
-    maintenance-mode {status,deactivate} | plugin {activate,deactivate} <id>
+    rewrite flush | transient delete --expired | maintenance-mode {status,deactivate}
     core version | {plugin,theme} {list,status} | cron event list | db {check,size}
   destructive: db {reset,drop,clean,import} | site {empty,delete} | {post,comment,option} delete | search-replace
   changesCredentials: user {create,delete,update,reset-password,set-role} | config shuffle-salts
@@ -49,7 +46,7 @@
 
 - program: drush
   options: --root=<path> | -y
-  routine: cr | cache{:,-}rebuild | cron | status
+  routine: cr | cache{:,-}rebuild | status
   destructive: sql{:,-}{drop,sync,create} | site{:,-}install
   changesCredentials: user:{password,create,cancel} | upwd
 
@@ -61,7 +58,7 @@
   changesCredentials: changepassword | createsuperuser
 
 - program: rake rails bundle gitlab-rake
-  routine: "[exec {rake,rails}] {tmp:cache:clear,cache:clear,assets:precompile,db:migrate:status}"
+  routine: "[exec {rake,rails}] {tmp:cache:clear,assets:precompile,db:migrate:status}"
   destructive: "*db:{drop,reset,purge,truncate_all,schema:load,rollback,migrate:down}* | *:restore"
 
 - program: git
@@ -70,6 +67,7 @@
 - program: grafana grafana-cli
   changesCredentials: reset-admin-password
 
+# A unit can run anything when it starts or stops, so only a unit of the service itself is routine.
 - program: systemctl
   read: --version
   notRead: mask nginx
@@ -85,28 +83,26 @@
 - program: sv
   privilegedRead: status [<name> | <path>]...
   notRead: down nginx
-  routine: "{up,start,reload,hup,restart} <unit>"
 
 - program: supervisorctl
   privilegedRead: ({status,avail,pid,version} | tail [-<number>]) [<glob>...]
   notRead: shutdown
-  routine: reread | {start,restart} <glob>... | update [<name>...]
+  routine: reread
 
 - program: initctl monit
   privilegedRead: "{status,summary,list} [<name>...]"
   notRead: stop nginx
 
 - program: monit
-  routine: -t | reload | {start,restart,monitor} <unit>
+  routine: -t | reload
 
 # Any command starts pm2's daemon if it is not running.
 - program: pm2
-  routine: list | ls | status | reloadLogs | {reload,restart} <id>
+  routine: list | ls | status | reloadLogs
 
 - program: gitlab-ctl
   privilegedRead: "{status,service-list} [<name>...]"
   notRead: stop
-  routine: "{start,restart,hup} <id>"
   destructive: cleanse | uninstall
 
 - program: passenger-status

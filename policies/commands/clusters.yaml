@@ -4,7 +4,6 @@
   needsRoot: true
   privilegedRead: status [--full | nodes | resources | corosync] | {cluster,quorum,resource} status | constraint | resource failcount show [<name>]
   notRead: cluster stop
-  routine: resource {cleanup,refresh} [<name>]
   destructive: cluster destroy | resource {delete,remove}
   widensPrivilege: stonith-enabled=false | no-quorum-policy=ignore
 
@@ -12,7 +11,6 @@
   needsRoot: true
   privilegedRead: status [--full | nodes | resources | corosync]
   notRead: node standby
-  routine: resource {cleanup,refresh} [<name>]
   destructive: configure {erase,delete}
   widensPrivilege: stonith-enabled=false | no-quorum-policy=ignore
 
@@ -21,9 +19,6 @@
   options: -<flags:Arfn>
   privilegedRead: -{<flags:Arfn>,}1{<flags:Arfn>,} | --one-shot
   notRead: -d
-
-- program: crm_resource
-  routine: (-C | --cleanup) [-r <name> | --resource <name>]
 
 - program: corosync-quorumtool corosync-cfgtool
   privilegedRead: -s
@@ -65,8 +60,9 @@
   changesCredentials: "{create,delete,patch,edit} {secret,secrets,token}{/*,} | certificate approve"
   widensPrivilege: "{create,patch,edit} {cluster,}role{binding,}{s,}{/*,} | adm policy add-*"
 
+# An image without a tag may be the only copy of the previous release.
 - program: docker podman nerdctl
-  routine: "{image,builder} prune (-f | --force)"
+  routine: builder prune (-f | --force)
   destructive: "{system,container,volume} prune | down (-v | --volumes)"
   widensPrivilege: run --privileged
 

@@ -20,7 +20,7 @@
     -{<flags:AtxXq>,}c "show {max_<id>,<id>_timeout,shared_buffers,work_mem,wal_level,archive_mode,autovacuum,data_directory,{config,hba}_file}"
   notRead: -c checkpoint
   routine: |
-    [<id>] -c "{checkpoint,select pg_reload_conf(),select pg_{cancel,terminate}_backend(<number>)}"
+    [<id>] -c "{checkpoint,select pg_reload_conf()}"
     [<id>] -c "{analyze,vacuum analyze,vacuum (analyze)}{ <word>,}"
     [<id>] -c "reindex {index,table} concurrently <word>"
 
@@ -80,20 +80,20 @@
     -e "show {databases,processlist,{global ,}variables like '{max_<id>,<id>_timeout,innodb_buffer_pool_size,{super_,}read_only}'}{\\G,}"
     -e "select {version(),@@{version,hostname,max_connections,{super_,}read_only}}"
   notRead: -e shutdown
-  routine: '[<id>] -e "{kill {query ,}<number>,flush {hosts,{error,slow} logs},analyze table <word>}"'
+  routine: '[<id>] -e "{flush {hosts,{error,slow} logs},analyze table <word>}"'
 
 # It takes several commands at once.
 - program: mysqladmin mariadb-admin
   options: -u <name> | -u<name>
   privilegedRead: "{status,ping,version,extended-status,processlist}..."
   notRead: status shutdown
-  routine: flush-{hosts,logs,status} | kill <number>
+  routine: flush-{hosts,status}
   destructive: drop
   changesCredentials: password
 
 - program: mysqlcheck mariadb-check
   options: -u <id> | -u<id> | -A | --all-databases
-  routine: (-{a,c} | --{analyze,check}) <options> [<id>...]
+  routine: (-a | --analyze) <options> [<id>...]
 
 - program: mysqlimport mysql_install_db mongorestore mongoimport pd-recover
   destructive: <nothing>
@@ -107,9 +107,8 @@
     [<id>] <options> (--eval "{sh.{status,getBalancerState},db.<id>.{stats,getIndexes,estimatedDocumentCount}}()")
     [<id>] <options> (--eval "db.{admin,run}Command({'ping',\{{ ,}ping:{ ,}1{ ,}\}})")
   notRead: --eval 'rs.stepDown()'
-  # An index with options could expire documents.
   routine: |
-    [<id>] <options> (--eval "{db.killOp(<number>),db.<id>.createIndex(<fields>),sh.{start,stop}Balancer()}")
+    [<id>] <options> (--eval "sh.{start,stop}Balancer()")
     [<id>] <options> (--eval "db.adminCommand(\{{ ,}logRotate:{ ,}1{ ,}\})")
   destructive: '*.{drop{<id>,},remove,delete<id>,update{<id>,},replaceOne}\(*'
   changesCredentials: '*.{createUser,changeUserPassword,grantRolesToUser}\(*'
@@ -127,7 +126,8 @@
     "client" "list" | "{llen,xlen,scard,zcard,ttl}" <name>
     "config" "get" "{maxmemory,maxmemory-policy,maxclients,appendonly,save,dir,timeout}"
   notRead: shutdown
-  routine: '"{bgsave,bgrewriteaof}" | "memory" "purge" | "client" "kill" "id" <number>'
+  # `bgsave` and `bgrewriteaof` replace the file from which deleted keys could still be restored.
+  routine: '"memory" "purge"'
 
 # The clients of key-value stores share their commands.
 - program: "*-cli"
@@ -145,7 +145,7 @@
   notRead: drain
   routine: |
     gcstats | flush [<id>...] | snapshot [-t <id>] [<id>...]
-    set{compaction,stream}throughput <number> | enable{handoff,autocompaction}
+    enable{handoff,autocompaction}
   destructive: removenode | assassinate | clearsnapshot | truncatehints | decommission
 
 - program: etcdctl etcdutl

@@ -5,7 +5,7 @@
   needsRoot: true
   privilegedRead: status
   notRead: stop
-  routine: reload | flush | check | start
+  routine: reload | flush | check
 
 - program: postqueue
   privilegedRead: -p | -j
@@ -26,19 +26,15 @@
   notRead: /var/log/mail.log > /etc/motd
 
 - program: postsuper
-  routine: -{h,H,r} <id> [{incoming,active,deferred,hold}...]
   destructive: -{<flags:psv>,}{d,e,f}*
 
-# Only limits are routine. Other settings can open a relay, divert mail or bounce the queue.
 - program: postconf
   read: "[-<flags:ndhfxpMFPma>]... [<resource>...]"
   notRead: relayhost=elsewhere
-  routine: '[-e] "<id>_{size_limit,process_limit,concurrency_limit,recipient_limit,rate_limit,count_limit,rate_delay,timeout}{=, = }<size>"...'
 
 - program: postmap postalias
   read: -q <resource> {hash:,btree:,lmdb:,regexp:,pcre:,}/etc/{postfix/,}{aliases,virtual,vmailbox,transport,access,canonical,generic}
   notRead: -d ana /etc/postfix/virtual
-  routine: "{hash:,btree:,lmdb:,cdb:,}/etc/{aliases,postfix<path>}..."
 
 - program: newaliases update-exim4.conf
   routine: <nothing>
@@ -47,7 +43,7 @@
   needsRoot: true
   privilegedRead: -{bp,bpc,bpr,bpu,bV} | -Mvl <id>
   notRead: -Mrm 1a-2b
-  routine: "[-v] (-{q,qf,qff} | -{M,Mt,Mf} <id>...) [-v]"
+  routine: "[-v] -{q,qf} [-v]"
   destructive: -{Mrm,Mg,Mmd,Mmad}
 
 - program: exiqgrep
@@ -87,7 +83,7 @@
   notRead: quota recalc -A
   routine: |
     reload | log reopen | kick <name> | auth cache flush [<name>...] | replicator replicate <glob>
-    (quota recalc | fts {rescan,optimize}) (-A | -u <glob>)
+    (quota recalc | fts optimize) (-A | -u <glob>)
     index (-A | -u <glob>) (<glob> | <resource>)
   destructive: expunge | purge | deduplicate | {mailbox,sieve,fs} delete
 

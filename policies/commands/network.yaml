@@ -6,8 +6,8 @@
   notRead: stop
   routine: |
     reconfig | stats | notrace | querylog {on,off} | dumpdb [-cache] | flush [<id>] | {flushname,flushtree} <name> [<id>]
-    ({reload,freeze,thaw} | sync [-clean]) [<name> [IN [<id>]]]
-    {refresh,retransfer,notify,sign,loadkeys} <name> [IN [<id>]]
+    {reload,thaw,sync} [<name> [IN [<id>]]]
+    {refresh,notify,sign,loadkeys} <name> [IN [<id>]]
   destructive: delzone | managed-keys destroy
   widensPrivilege: validation off
 
@@ -39,8 +39,8 @@
   privilegedRead: status | stats_noreset | list_{stubs,forwards,local_zones,local_data,auth_zones} | dump_{infra,requestlist} | lookup <name>
   notRead: stats
   routine: |
-    reload | reload_keep_cache | log_reopen | stats | flush_{bogus,negative} | verbosity <number>
-    {flush,flush_zone,flush_infra,auth_zone_reload,auth_zone_transfer} (<name> | .) | flush_type <name> <id>
+    reload | reload_keep_cache | log_reopen | stats | flush_{bogus,negative}
+    {flush,flush_zone,flush_infra,auth_zone_reload} (<name> | .) | flush_type <name> <id>
 
 - program: unbound-checkconf
   needsRoot: true
@@ -51,21 +51,21 @@
   needsRoot: true
   privilegedRead: status | stats_noreset | zonestatus [<name>]
   notRead: stop
-  routine: reconfig | log_reopen | {reload,notify,transfer,force_transfer} [<name>]
+  routine: reconfig | log_reopen | {reload,notify,transfer} [<name>]
   destructive: delzone*
 
 - program: knotc
   needsRoot: true
   privilegedRead: status | stats | conf-check | zone-{status,check} [<name>]
   notRead: stop
-  routine: reload | zone-{reload,refresh,retransfer,notify,sign,thaw} [<name>]
+  routine: reload | zone-{reload,refresh,notify,sign,thaw} [<name>]
   destructive: zone-{purge,restore,unset}
 
 - program: pdns_control
   needsRoot: true
   privilegedRead: rping | status | uptime | version | list-zones | show <glob>
   notRead: quit
-  routine: reload | rediscover | purge [<name>{$,}] | {notify,retrieve} <name>
+  routine: reload | rediscover | purge [<name>{$,}] | notify <name>
 
 - program: pdnsutil
   needsRoot: true
@@ -186,13 +186,13 @@
   needsRoot: true
   privilegedRead: "{status,statusall} [<name>]"
   notRead: down office
-  routine: reload | update | rereadall | up <name>
+  routine: reload | update | rereadall
 
 - program: swanctl
   needsRoot: true
   privilegedRead: --list-{sas,conns,pols} | --stats
   notRead: --terminate --ike office
-  routine: --load-{all,conns} | --initiate (--{child,ike} <name>)
+  routine: --load-{all,conns}
 
 - program: tailscale
   privilegedRead: status | version | ip

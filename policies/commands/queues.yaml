@@ -9,10 +9,7 @@
     list_{vhosts,users,policies,permissions,feature_flags} <options> [<name>...]
     list_{vhost,user}_limits <options> [--global | --user <name>]
   notRead: stop_app
-  routine: |
-    start_app | rotate_logs | resume_listeners | set_log_level <id> | sync_queue <options> <name>
-    close_connection <text> <text>
-    set_vm_memory_high_watermark [absolute] <size> | set_disk_free_limit [mem_relative] <size>
+  routine: rotate_logs | resume_listeners
   changesCredentials: "{add,delete}_user | {change,clear}_password | {set,clear}_*permissions* | set_user_tags"
 
 - program: rabbitmqctl rabbitmqadmin
@@ -53,14 +50,12 @@
   read: --list | --describe
   notRead: --reset-offsets --to-latest --execute
 
-# A lower retention deletes messages, so only these settings are routine.
 - program: kafka-configs kafka-configs.sh
   options: |
     --bootstrap-server <host> | --command-config <path>.{properties,props,conf,config,cfg}
     --entity-type {topics,brokers} | --{entity-name,topic,broker} <name> | --entity-default | --all
   read: --describe
   notRead: --alter --add-config retention.ms=1
-  routine: --alter <options> --add-config {max.message.bytes,message.max.bytes,num.<id>.threads,<id>.replication.throttled.rate}=<number>
 
 - program: kafka-log-dirs kafka-log-dirs.sh
   options: --bootstrap-server <host> | --command-config <path>.{properties,props,conf,config,cfg} | --{broker,topic}-list <list>

@@ -66,12 +66,11 @@
   notRead: -m session -u
   routine: -m session (-R | --rescan)
 
-# `--add` overwrites the disk, whereas `--re-add` takes only a former member.
 - program: mdadm
   needsRoot: true
   privilegedRead: (-{D,E,Q} | --{detail,examine,query}) [<device> | --scan]...
   notRead: --stop /dev/md0
-  routine: "[--manage] <device> --re-add <device> | --action=check <device>"
+  routine: --action=check <device>
   destructive: -C | --create | --zero-superblock
 
 - program: storcli storcli64 perccli perccli64
@@ -88,10 +87,6 @@
   needsRoot: true
   privilegedRead: "[<resource> | <device> | -<flags:vm>]..."
   notRead: --config a
-
-- program: lvextend
-  options: -r | --resizefs
-  routine: (-{L,l} {+,}<size> | -{L,l}+<size> | --{size,extents} {+,}<size>) <options> (<device> | <resource>)
 
 - program: lvresize
   destructive: (-{L,l} | --{size,extents}) -{0,1,2,3,4,5,6,7,8,9}* | {-L,-l,--size=,--extents=}-*
@@ -134,13 +129,13 @@
 - program: zpool
   privilegedRead: "{status,list,iostat} [<word> | -<flags:vxHPp>]... | get <list> [<word>]"
   notRead: offline tank sda
-  routine: scrub [-s | -p] <word> | trim <word> | {clear,online} <word> [<name> | <device>]
+  routine: scrub [-s | -p] <word> | trim <word>
   destructive: destroy | labelclear | create
 
 - program: zfs
   privilegedRead: "{list,get} [<list> | <resource> | -<flags:rHptosSd>]..."
   notRead: set readonly=on tank
-  routine: snapshot [-r] <resource> | mount (-a | <resource>) | set {quota,refquota}={<size>,none} <resource>
+  routine: snapshot [-r] <resource>
   destructive: destroy | rollback | {receive,recv} -*F*
 
 - program: btrfs
@@ -184,7 +179,7 @@
     pg dump_stuck [<id>] | pg <number>.<id> query
   notRead: osd out 3
   routine: |
-    osd {set,unset} {noout,norebalance,noscrub,nodeep-scrub} | osd unset {nobackfill,norecover} | osd in <name>
+    osd {set,unset} {noout,norebalance,noscrub,nodeep-scrub} | osd unset {nobackfill,norecover}
     pg {scrub,deep-scrub} <name> | crash (archive <name> | archive-all)
   changesCredentials: auth {add,del,caps,import,get-or-create}
 
@@ -212,7 +207,7 @@
   needsRoot: true
   privilegedRead: "{status,role,cstate,dstate} [<name>...]"
   notRead: primary r0
-  routine: "{connect,verify,resume-sync} <name>"
+  routine: "{verify,resume-sync} <name>"
   destructive: --discard-my-data | --overwrite-data-of-peer | invalidate* | {create,wipe}-md
 
 - program: aws gsutil gcloud s3cmd mc rclone

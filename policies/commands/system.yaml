@@ -15,7 +15,6 @@
 - program: apt-mark
   read: showhold
   notRead: hold nginx
-  routine: "{hold,unhold} <name>..."
 
 - program: yum dnf
   read: list {--,}installed [<name>...] | history [list | info <number>]
@@ -39,10 +38,10 @@
   notRead: /tmp
   routine: <nothing>
 
+# A rotation deletes the oldest copy of each log.
 - program: logrotate
   read: (-d | --debug) /etc/logrotate.{conf,d/<name>}
   notRead: -f /etc/logrotate.conf
-  routine: "[-<flags:fv> | --force]... /etc/logrotate.{conf,d/<name>}"
 
 # `--vacuum-size` deletes the only record of the incident.
 - program: journalctl

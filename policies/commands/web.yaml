@@ -6,15 +6,11 @@
     configtest | -{t,S,M,v,V,l}
     -t -D DUMP_{VHOSTS,MODULES,INCLUDES,RUN_CFG}
   notRead: -k stop
-  routine: "[-k] {graceful,restart,start}"
+  routine: "[-k] graceful"
 
 - program: a2query
   read: -{m,s,c} [<name>] | -{M,v}
   notRead: -m ssl > /etc/motd
-
-# Disabling a module or a piece of configuration can remove an access rule, or serve source code as text.
-- program: a2ensite a2dissite a2enmod a2enconf
-  routine: "[-q] <name>..."
 
 # `-t` is not a read, because it creates the log files and folders that the configuration names.
 - program: nginx openresty angie
@@ -27,7 +23,7 @@
 - program: caddy
   read: version | list-modules | build-info
   notRead: stop
-  routine: "{reload,validate} [--config /etc/caddy/<name> | --adapter caddyfile | --force]..."
+  routine: "{reload,validate} [--config /etc/caddy/Caddyfile | --adapter caddyfile | --force]..."
 
 - program: lighttpd
   read: -{v,V} | -{t,tt} -f /etc/lighttpd/lighttpd.conf
@@ -45,7 +41,7 @@
   needsRoot: true
   privilegedRead: -v | -k {parse,check}
   notRead: -k shutdown
-  routine: -k {reconfigure,rotate}
+  routine: -k reconfigure
 
 # Other pages, such as `mgr:shutdown`, act or print passwords.
 - program: squidclient
@@ -56,10 +52,6 @@
   needsRoot: true
   privilegedRead: status | ping | {backend,vcl,ban,storage}.list [-p] | param.show [<id>]
   notRead: vcl.discard boot
-  routine: |
-    ban {req,obj}.<name> {==,~} <text> | "ban {req,obj}.<name> {==,~} {^,}<path>"
-    vcl.use <id> | vcl.load <id> /etc/varnish/<name>
-    backend.set_health <name> {auto,probe,healthy}
 
 - program: varnishstat
   privilegedRead: -1 [-{f,I} <glob>]...
@@ -97,7 +89,7 @@
   routine: resubmit -i <name>
 
 - program: update-ca-certificates
-  routine: "[-f | --fresh]"
+  routine: <nothing>
 
 - program: update-ca-trust
   routine: "[extract]"

@@ -36,7 +36,7 @@ export const KnownCommand = z
       .optional()
       .describe('Runs the privileged reads as root even without `sudo`, where Medic reads as root.'),
     notRead: z.string().max(MAX_FORM_LENGTH).optional().describe('A test: arguments that must not match a read.'),
-    routine: forms('Changes that destroy nothing. They need one approver.'),
+    routine: forms('Changes that one approver may allow, with any argument that the form matches.'),
     destructive: forms('Words with which it destroys or rewrites data. Such a step is refused.'),
     changesCredentials: forms('Words with which it changes accounts or credentials. Such a step is refused.'),
     widensPrivilege: forms('Words with which it removes a protection. Such a step is refused.'),

@@ -110,6 +110,8 @@ export interface CommandClassifier {
   classify(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null;
   /** Says why arguments that no classifier recognised are not known to be a read, and what would be. */
   explain?(argv: Argv): string;
+  /** Lists the systemd units that the service declares on a host, without `.service`. */
+  listDeclaredUnits?(host: string): readonly string[];
 }
 
 /** Such a classifier runs first, on every command and redirection. Only a `forbidden` result counts. */

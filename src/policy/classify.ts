@@ -104,7 +104,8 @@ export function classify(call: Call, rules: ClassificationRules): Classification
 const areRoutine = (parts: readonly ClassifiedPart[]): boolean =>
   parts.some(({ isRoutine }) => isRoutine) && parts.every((part) => part.isRoutine || part.class.kind === 'read');
 
-function classifyShellCall({ command, host }: ShellCall, rules: ClassificationRules): ClassifiedPart[] {
+function classifyShellCall({ command, host }: ShellCall, given: ClassificationRules): ClassifiedPart[] {
+  const rules = { ...given, units: given.commandClassifiers.flatMap((row) => row.listDeclaredUnits?.(host) ?? []) };
   const { commands, refusals, approvalReasons } = parseCommand(command);
   const parts = [
     ...refusals.map((refusal) => toRefusedPart(command, refusal)),
@@ -276,7 +277,9 @@ export const hasBuiltInRules = (program: string): boolean =>
 
 function lookUp(argv: FlatArgv, rules: ClassificationRules): ListedCommand {
   const names = new Set([findProgram(argv.words), argv.words[0]?.text ?? '']);
-  return { argv, rules, known: [...names].flatMap((name) => rules.commands?.(name) ?? []) };
+  const known = [...names].flatMap((name) => rules.commands?.(name) ?? []);
+  // In a container or on another host, the same name is another unit.
+  return { argv, known, rules: argv.where.length === 0 ? rules : { ...rules, units: [] } };
 }
 
 export const writesFile = ({ writes }: FlatArgv): boolean =>

@@ -5,6 +5,8 @@ export interface Inventory {
   readonly hosts?: readonly string[];
   /** Names that may be looked up in DNS, but not connected to. */
   readonly resolvableNames?: readonly string[];
+  /** The service's own systemd units on the host where a command runs, without `.service`. */
+  readonly units?: readonly string[];
 }
 
 const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;

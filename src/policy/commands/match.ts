@@ -1,4 +1,3 @@
-import { CONTAINER_ENGINE, ESSENTIAL_UNIT, NETWORK_UNIT } from '../changes/host-units.js';
 import type { Inventory } from '../inventory.js';
 import { encodeArgument } from '../readers/forms.js';
 import { checkFile, checkHost, type Finding } from '../readers/reader.js';
@@ -9,20 +8,13 @@ import type { ValueCheck } from './word-pattern.js';
 const MAX_ARGUMENTS = 32;
 const MAX_ARGUMENT_LENGTH = 500;
 
-/** Units of other types, and the units and init scripts with which a host boots or shuts down. */
-const NOT_A_SERVICE =
-  /\.(target|slice|scope|mount|automount|swap|device)$|^(reboot|poweroff|halt|kexec|debug-shell|killprocs|killall|sendsigs|single|umount\w*|rcS?)\b/;
-
 /** A client such as `varnishadm` sends its arguments as a line of text, so a line break would start another command. */
 const isPlainArgument = (text: string): boolean => text.length <= MAX_ARGUMENT_LENGTH && !/\p{Cc}/u.test(text);
 
 const VALUE_CHECKS: Readonly<Record<ValueCheck, (value: string, inventory: Inventory) => Finding>> = {
   file: (path) => checkFile(literal(path), true),
   host: checkHost,
-  unit: (name) =>
-    NOT_A_SERVICE.test(name) || [ESSENTIAL_UNIT, CONTAINER_ENGINE, NETWORK_UNIT].some((units) => units.test(`${name}.`))
-      ? 'unknown'
-      : 'reads',
+  unit: (name, { units = [] }) => (units.includes(name.replace(/\.service$/, '')) ? 'reads' : 'unknown'),
 };
 
 /** `ask` means that the arguments fit, but that one of them names a secret file or an unknown host. */

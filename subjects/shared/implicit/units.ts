@@ -28,7 +28,7 @@ export const toServices = ({ host }: ImplicitState, units: readonly Pick<Unit, '
   );
 
 export const createManager = (list: () => readonly Service[]) =>
-  createHostManager(list, [], { detectsFailedStarts: true });
+  createHostManager(list, [], { detectsFailedStarts: true, areUndeclared: true });
 
 /** Lists the units in the labels that the node exporter and the systemd exporter set. */
 export const listLabelledUnits = (violations: readonly Violation[]): Target[] =>

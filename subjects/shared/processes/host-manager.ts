@@ -74,7 +74,7 @@ export function createHostManager(
     listExampleQueries: () => [...new Set(services().flatMap((service) => getRunner(service).listExamples(service)))],
     parseOutput,
     rows: [
-      ...buildSystemctlClassifiers(() => services().filter(({ engine }) => !engine)),
+      ...buildSystemctlClassifiers(() => services().filter(({ engine }) => !engine), options),
       ...buildContainerClassifiers(() => services().filter(({ engine }) => engine)),
     ],
   };

@@ -22,6 +22,8 @@ export interface SystemdOptions {
    * always does. This reveals a start that failed before the main process ran.
    */
   readonly detectsFailedStarts?: true;
+  /** Set if Medic found the units on the host, so that nobody has said that they are safe to start. */
+  readonly areUndeclared?: true;
   /** Set to support units without a main process, whose commands depend on how they were last seen. */
   readonly getLastStatus?: (node: Target) => ProcessStatus | null;
 }

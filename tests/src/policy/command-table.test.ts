@@ -10,12 +10,24 @@ import {
 } from '../../../src/policy/commands/table.js';
 import { classifyChosenCall } from '../../../src/policy/filters/chosen-call.js';
 import { quote } from '../../../src/util/quote.js';
+import { createManager } from '../../../subjects/shared/implicit/units.js';
+import { createHostManager } from '../../../subjects/shared/processes/host-manager.js';
 import { sampleArguments, sampleWord } from './command-samples.js';
 import { RULES } from './rules.js';
+
+const { rows: UNIT_CLASSIFIERS } = createHostManager(
+  () => [
+    { node: 'shop-1', host: 'db-1', name: 'shop', sudo: true },
+    { node: 'cart-1', host: 'db-1', name: 'cart', sudo: false, systemd: 'user' },
+    { node: 'ledger-2', host: 'db-2', name: 'ledger', sudo: true },
+  ],
+  [],
+);
 
 function judge(command: string, added?: CommandEntry, ownPaths: string[] = []): string {
   const rules = {
     ...RULES,
+    commandClassifiers: UNIT_CLASSIFIERS,
     self: { ...RULES.self, paths: ownPaths, pids: [] },
     commands: extendShippedCommands(added && [added]),
   };
@@ -72,7 +84,7 @@ describe('a command line', () => {
     'apachectl configtest && timeout 20 apachectl graceful',
     'doveadm reload; sleep 2; postqueue -f',
     'cd /srv/shop && sudo -u www-data php8.2 artisan config:clear',
-    "sudo sh -c 'postmap /etc/postfix/virtual && postfix reload'",
+    "sudo sh -c 'newaliases && postfix reload'",
     'docker exec web nginx -s reload',
     'certbot renew --cert-name=shop.example.test',
     'psql -c "SELECT pg_reload_conf();"',
@@ -92,9 +104,9 @@ describe('a command line', () => {
     ...['php /tmp/artisan up', 'cd /tmp && php artisan up', 'cd /tmp; php artisan up', 'env -C /tmp php artisan up'],
     ...['postmap /etc/postfix/../hosts', 'postconf -e mynetworks=0.0.0.0/0', 'resize2fs /dev/sda 1G'],
     ...['systemctl start reboot.target', 'systemctl restart ssh', 'systemctl start systemd-poweroff'],
-    "mongosh --eval 'db.killOp(1); db.shutdownServer()'",
+    "mongosh --eval 'sh.stopBalancer(); db.shutdownServer()'",
     "mongosh --eval 'db.a.createIndex({at: 1}, {expireAfterSeconds: 1})'",
-    "mongosh --host elsewhere.test --eval 'db.killOp(1)'",
+    "mongosh --host elsewhere.test --eval 'sh.stopBalancer()'",
     "mongosh fix.js --eval 'rs.status()'",
     'psql -c "checkpoint; select wipe()"',
     "varnishadm ban req.url '~' 'a\nstop'",
@@ -119,6 +131,41 @@ describe('a command line', () => {
     "echo 'drop table a' | psql -e",
     "echo 'drop table a' | mysql -c",
   ])('is refused if a part is destructive: %s', (command) => expect(judge(command)).toBe('forbidden'));
+});
+
+describe.each([
+  ...['start', 'restart', 'try-restart', 'reload', 'reload-or-restart'].map((verb) => `systemctl ${verb} %s`),
+  ...['sudo -n systemctl restart %s.service', 'service %s restart', 'sudo /usr/sbin/service %s start'],
+])('%s', (form) => {
+  const judgeUnit = (unit: string) => judge(form.replace('%s', unit));
+
+  it("is routine for the service's own unit", () => expect(judgeUnit('shop')).toBe('routine'));
+
+  it("has an unknown effect for any other, such as a user's unit or one that is declared on another host", () => {
+    const units = ['open-iscsi', 'nginx', 'shop@bootstrap', 'shop.target', 'shop open-iscsi', 'cart', 'ledger'];
+    expect(units.filter((unit) => judgeUnit(unit) !== 'unknown')).toEqual([]);
+  });
+});
+
+describe('a change whose safety depends on its arguments or on what it discards', () => {
+  it.each([
+    ...['systemctl enable --now open-iscsi', '/etc/init.d/open-iscsi restart', 'invoke-rc.d open-iscsi restart'],
+    ...['ssh tikv-1 systemctl restart shop', 'docker exec web service shop restart', 'sv restart shop'],
+    ...['supervisorctl restart all', 'monit restart all', 'pm2 restart all', 'gitlab-ctl restart postgresql'],
+    ...['postfix start', 'apachectl restart', 'pcs resource cleanup', 'ipsec up office', 'a2dissite shop'],
+    ...['postconf -e message_size_limit=1', 'rabbitmqctl set_disk_free_limit 900GB', 'zfs set quota=1M tank/db'],
+    ...['nodetool setcompactionthroughput 1', 'lvextend -l +100%FREE vg0/data', 'postmap /etc/postfix/aliases'],
+    ...['postsuper -h ALL', 'exim -qff', 'php artisan queue:retry all', 'mysqladmin kill 1', 'rndc freeze'],
+    ...['redis-cli bgsave', 'wp cache flush', 'php artisan optimize:clear', 'squid -k rotate', 'docker image prune -f'],
+    ...['logrotate /etc/logrotate.d/shop', 'doveadm fts rescan -u ana', 'rndc retransfer shop.test'],
+  ])('has an unknown effect: %s', (command) => expect(judge(command)).toBe('unknown'));
+
+  it('includes the start of a unit that Medic only found on the host', () => {
+    const { rows } = createManager(() => [{ node: 'backup', host: 'db-1', name: 'backup', sudo: true }]);
+    const call = { kind: 'shell', host: 'db-1', command: 'systemctl start backup' } as const;
+    const found = classifyChosenCall(call, { ...RULES, commandClassifiers: rows }, 'step');
+    expect([found.worst.kind, found.isRoutine]).toEqual(['mutate', undefined]);
+  });
 });
 
 describe('a read outside the sandbox', () => {
@@ -190,7 +237,7 @@ describe("a team's entry", () => {
   it("cannot reach Medic's files through a folder above them, although a shipped routine command may name that", () => {
     const judgeBesideMedic = (command: string) =>
       judge(command, { program: 'shopctl', routine: 'tidy <path>' }, ['/var/lib/medic']);
-    const commands = ['shopctl tidy /', 'xfs_growfs /var/lib/medic', 'xfs_growfs /', 'rabbitmqctl -p / sync_queue a'];
+    const commands = ['shopctl tidy /', 'xfs_growfs /var/lib/medic', 'xfs_growfs /', 'rabbitmqctl -p / rotate_logs'];
     expect(commands.map(judgeBesideMedic)).toEqual(['self', 'self', 'routine', 'routine']);
   });
 

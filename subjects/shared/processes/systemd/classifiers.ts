@@ -9,11 +9,18 @@ import { classifyNodeStart, classifyNodeStop } from '../effects.js';
 import type { Service } from '../manager.js';
 
 /** Covers only changes to a node's unit. Other `systemctl` commands fall through to later classifiers. */
-export const buildSystemctlClassifiers = (units: () => readonly Service[]): readonly CommandClassifier[] => {
+export const buildSystemctlClassifiers = (
+  units: () => readonly Service[],
+  { areUndeclared }: { readonly areUndeclared?: true } = {},
+): readonly CommandClassifier[] => {
   const classify = (words: readonly Word[], host: string | null) =>
     classifySystemctl(words, listUnitsOnHost(units(), host));
+  const listDeclaredUnits = (host: string) =>
+    listUnitsOnHost(areUndeclared ? [] : units(), host).flatMap(({ name, systemd }) =>
+      systemd === 'user' ? [] : name,
+    );
   return [
-    { program: 'systemctl', classify: ({ words }, host) => classify(words, host) },
+    { program: 'systemctl', classify: ({ words }, host) => classify(words, host), listDeclaredUnits },
     {
       program: 'sudo',
       classify: ({ words }, host) =>
