@@ -12,7 +12,8 @@ effort: medium
 contextTokens: 100000
 # Timeout of one call, from the request to the end of the response.
 callTimeout: 5m
-# How long a stream may send nothing, not even a ping. After either timeout, the next model takes over at once.
+# How long a stream may send nothing, not even a ping. Bedrock sends no pings, so there it limits only the wait for the headers.
+# After either timeout, the next model takes over at once.
 idleTimeout: 45s
 # Set to false for a gateway that cannot stream.
 stream: true

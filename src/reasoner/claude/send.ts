@@ -11,7 +11,10 @@ export interface SendOptions {
   readonly stream: boolean;
   /** Timeout for the whole response. The client's own timeout covers only the wait for the first byte. */
   readonly timeoutMs: number;
-  /** How long a stream may be silent, before or after its headers. A plain response is silent until it is complete. */
+  /**
+   * How long a stream may be silent before its headers, and after them if it has pings. A plain response is silent
+   * until it is complete.
+   */
   readonly idleTimeoutMs: number;
   readonly signal: AbortSignal | undefined;
 }
@@ -23,7 +26,7 @@ export type SendResult =
 
 /** Sends a request once. Never throws. */
 export async function sendRequest(
-  { messages }: ModelConnection,
+  { messages, lacksPings }: ModelConnection,
   request: MessageCreateParamsNonStreaming,
   { stream, timeoutMs, idleTimeoutMs, signal: cancelled }: SendOptions,
 ): Promise<SendResult> {
@@ -38,7 +41,7 @@ export async function sendRequest(
     // The SDK would tell the server its `timeout`, which a gateway could take as the limit of the whole call.
     const headers = { 'x-stainless-timeout': String(Math.ceil(timeoutMs / 1000)) };
     // The SDK hides pings from this loop, but its own idle timeout counts them.
-    const options = { signal, headers, timeout: idleTimeoutMs, streamIdleTimeout: idleTimeoutMs };
+    const options = { signal, headers, timeout: idleTimeoutMs, streamIdleTimeout: lacksPings ? null : idleTimeoutMs };
     const { data, response } = await messages.create({ ...request, stream }, options).withResponse();
     for await (const event of data) events.push(event);
     signal.throwIfAborted();

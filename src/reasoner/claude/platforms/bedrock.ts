@@ -76,13 +76,14 @@ export function createBedrockPlatform(
       };
       if (apiKeySource) {
         const apiKey = await readSecret(apiKeySource, env);
-        return { messages: new Client({ ...options, apiKey }).messages, secrets: [apiKey] };
+        return { messages: new Client({ ...options, apiKey }).messages, secrets: [apiKey], lacksPings: true };
       }
       const credentials = await getCredentials();
       const providerChainResolver = async () => async () => credentials;
       return {
         messages: new Client({ ...options, apiKey: null, providerChainResolver }).messages,
         secrets: [credentials.secretAccessKey, ...(credentials.sessionToken ? [credentials.sessionToken] : [])],
+        lacksPings: true,
       };
     },
   };

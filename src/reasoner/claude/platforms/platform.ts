@@ -31,6 +31,8 @@ export interface ModelConnection {
   readonly messages: Pick<Messages, 'create'>;
   /** The credentials in use. A server may quote them in an error message. */
   readonly secrets: readonly string[];
+  /** Set if a stream sends nothing while the model thinks, so that its silence does not show a failure. */
+  readonly lacksPings?: true;
 }
 
 /**

@@ -72,18 +72,33 @@ describe.each(Object.keys(PLATFORMS) as PlatformName[])('a stream from %s', (nam
     }
   }
 
-  it.each<[string, (response: ServerResponse) => void]>([
-    ['before its headers', () => {}],
-    ['after its headers', (response) => send(response)],
-    ['after its first event', (response) => send(response, START)],
-  ])('is closed and charged if it falls silent %s', async (_, respond) => {
+  const hasPings = name !== 'bedrock' && name !== 'mantle';
+
+  it.each<[string, (response: ServerResponse) => void, boolean]>([
+    ['before its headers', () => {}, true],
+    ['after its headers', (response) => send(response), hasPings],
+    ['after its first event', (response) => send(response, START), hasPings],
+  ])('is closed and charged if it falls silent %s', async (_, respond, isIdleLimit) => {
     const { run, listOutcomes, allClosed } = await setUp(name, respond);
-    const turn = run();
+    const turn = run(isIdleLimit ? {} : { callTimeoutMs: 3 * IDLE_MS });
     await expect(turn).rejects.toBeInstanceOf(ModelTimeout);
-    await expect(turn).rejects.toThrow('idleTimeout');
+    expect(String(await turn.catch((error) => error)).includes('idleTimeout')).toBe(isIdleLimit);
     expect(listOutcomes()).toEqual(['unknown']);
     await allClosed();
   });
+
+  if (!hasPings)
+    it('goes on while the model thinks in silence', async () => {
+      const { run } = await setUp(name, (response) => {
+        send(response, START);
+        setTimeout(() => {
+          send(response, ...REST);
+          response.end();
+        }, 3 * IDLE_MS);
+      });
+      const turn = run({ idleTimeoutMs: 2 * IDLE_MS, callTimeoutMs: 60_000 });
+      expect(await turn).toMatchObject({ nextStep: { kind: 'look' } });
+    });
 
   it('is closed if it falls silent in the middle of an error', async () => {
     const { run, allClosed } = await setUp(name, (response) => response.writeHead(503).write('{"error":'));
