@@ -17,7 +17,7 @@ export function getProcessManager(state: TikvState): ProcessManager {
 
 /** Creates the process manager for a real cluster. Lab clusters use `labctl` instead. */
 export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
-  createHostManager(services, PROGRAMS, { getPrograms: listPrograms, logFileOf: resolveLogFile });
+  createHostManager(services, PROGRAMS, { getPrograms: listPrograms, logFileOf: resolveLogFile, omitsAliases: true });
 
 export const PROGRAMS = ['tikv-server', 'pd-server'] as const;
 /** TiFlash process names. Newer TiFlash versions use `TiFlashMain`. */

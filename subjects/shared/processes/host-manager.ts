@@ -34,9 +34,9 @@ export function createHostManager(
       const restarts = runner === systemd ? lines.filter((line) => RESTART_MESSAGE.test(line)).length : 0;
       return { kind: 'log', end: { lines, restarts } };
     }
-    const detailed = here.find((service) => runner.details?.buildCommand(service) === command);
+    const detailed = here.find((service) => runner.details?.buildCommand(service, output) === command);
     if (detailed) {
-      const status = runner.parseStatus(output, detailed.name);
+      const status = runner.parseStatus(output, detailed.name, true);
       return {
         kind: 'status',
         node: detailed.node,
@@ -44,7 +44,7 @@ export function createHostManager(
       };
     }
     const one = here.find((service) => runner.commands(service).status.command === command);
-    if (one) return { kind: 'status', node: one.node, status: runner.parseStatus(output, one.name) };
+    if (one) return { kind: 'status', node: one.node, status: runner.parseStatus(output, one.name, true) };
     if (command !== runner.showAll(here)) return null;
     return {
       kind: 'statuses',
@@ -61,7 +61,7 @@ export function createHostManager(
       const service = services().find((one) => one.node === node);
       const details = service && getRunner(service).details;
       if (!service || !details?.areNeeded(output, service.name)) return null;
-      return { kind: 'shell', host: service.host, command: details.buildCommand(service) };
+      return { kind: 'shell', host: service.host, command: details.buildCommand(service, output) };
     },
     getStopsQuery(node) {
       const service = services().find((one) => one.node === node);

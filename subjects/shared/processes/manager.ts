@@ -31,10 +31,12 @@ export interface Runner {
   commands(service: Service): ProcessCommands;
   /** Builds the status command for all the services on one host. */
   showAll(services: readonly Service[]): string;
-  parseStatus(output: string, name: string): Result<ProcessStatus>;
+  /** @param isAlone - Set if the query was about no other service. */
+  parseStatus(output: string, name: string, isAlone?: boolean): Result<ProcessStatus>;
   readonly details?: {
     areNeeded(output: string, name: string): boolean;
-    buildCommand(service: Service): string;
+    /** @param output - Any answer about the service. It shows whether the service's name is an alias. */
+    buildCommand(service: Service, output: string): string;
   };
   getStopsQuery(service: Service): StopsQuery;
   isLogCommand(service: Service, command: string): boolean;

@@ -48,6 +48,8 @@ export interface ProcessStatus {
   };
   /** Whether the data directory is non-empty. Omitted if the host does not report it. */
   readonly hasData?: boolean;
+  /** The unit's own name, if the node's unit is an alias of it. */
+  readonly realName?: string;
   /** Path of the process's own log file. Omitted if none is known. */
   readonly logFile?: string;
 }

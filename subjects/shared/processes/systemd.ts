@@ -6,6 +6,7 @@ import type { ProcessStatus } from './status.js';
 import { DETAIL_PROPERTIES, listDetailCommands } from './systemd/details.js';
 import {
   FAILED_START_PROPERTIES,
+  findRealName,
   type LogFileResolver,
   listUnitStops,
   needsDetails,
@@ -22,6 +23,8 @@ export interface SystemdOptions {
    * always does. This reveals a start that failed before the main process ran.
    */
   readonly detectsFailedStarts?: true;
+  /** Set if archived tickets hold the query for all nodes, which then cannot ask for the names that show an alias. */
+  readonly omitsAliases?: true;
   /** Set if Medic found the units on the host, so that nobody has said that they are safe to start. */
   readonly areUndeclared?: true;
   /** Set to support units without a main process, whose commands depend on how they were last seen. */
@@ -34,6 +37,12 @@ export function createSystemdRunner(programs: readonly string[], options: System
   // Archived tickets hold responses to this exact command text, so it must not change.
   const show = (units: readonly Service[], properties: readonly string[]) =>
     `${buildProcessStatesCommand(getPrograms(units))}; TZ=UTC systemctl${getUserFlag(units[0])} show ${units.map(({ name }) => name).join(' ')} -p ${properties.join()}`;
+  const names = options.omitsAliases ? [] : ['Names'];
+  // The journal and the control groups know a unit only by its real name.
+  const resolve = (service: Service, output = ''): Service => ({
+    ...service,
+    name: findRealName(output, service.name) ?? getLastStatus?.(service.node)?.realName ?? service.name,
+  });
   return {
     commands(service) {
       const { host, name, sudo, logFile } = service;
@@ -43,22 +52,26 @@ export function createSystemdRunner(programs: readonly string[], options: System
       const last = getLastStatus?.(service.node);
       const properties = [...PROPERTIES, ...(detectsFailedStarts ? FAILED_START_PROPERTIES : [])];
       return {
-        status: on(last?.isDetailed ? buildDetailedCommand(service) : show([service], properties)),
+        status: on(last?.isDetailed ? buildDetailedCommand(service, resolve(service)) : show([service], properties)),
         // The journal may lack the process's own log, but it is the only record of how the process exited.
-        log: on(`${logFile ? `tail -n 20 ${logFile}; ` : ''}${buildJournalCommand(service)}`),
+        log: on(`${logFile ? `tail -n 20 ${logFile}; ` : ''}${buildJournalCommand(resolve(service))}`),
         start: asRoot(last?.isStillActive ? 'restart' : 'start'),
         resume: asRoot('kill --signal=CONT'),
         stop: asRoot('stop'),
       };
     },
-    showAll: (units) => show(units, [...PROPERTIES, ...START_PROPERTIES, ...FAILED_START_PROPERTIES]),
-    parseStatus: (output, name) => parseUnitStatus(output, name, logFileOf),
-    details: getLastStatus && { areNeeded: needsDetails, buildCommand: buildDetailedCommand },
+    showAll: (units) => show(units, [...PROPERTIES, ...START_PROPERTIES, ...FAILED_START_PROPERTIES, ...names]),
+    parseStatus: (output, name, isAlone) => parseUnitStatus(output, name, logFileOf, isAlone),
+    details: getLastStatus && {
+      areNeeded: needsDetails,
+      buildCommand: (service, output) => buildDetailedCommand(service, resolve(service, output)),
+    },
     getStopsQuery: (service) => ({
       command: `TZ=UTC systemctl${getUserFlag(service)} show --all '*.service' -p ${STOP_PROPERTIES.join()}`,
       parse: (output) => listUnitStops(output, service.name),
     }),
-    isLogCommand: (service, command) => command.endsWith(buildJournalCommand(service)),
+    isLogCommand: (service, command) =>
+      [service, resolve(service)].some((one) => command.endsWith(buildJournalCommand(one))),
     listExamples: (service) => [
       `systemctl${getUserFlag(service)} show UNIT -p ${PROPERTIES.join()}`,
       `journalctl${getUserFlag(service)} -q -n 50 --no-pager -u UNIT`,
@@ -66,12 +79,13 @@ export function createSystemdRunner(programs: readonly string[], options: System
   };
 }
 
-function buildDetailedCommand(service: Service): string {
-  const { name } = service;
+/** `real` differs from `service` only in its name, and only if the service's is an alias. */
+function buildDetailedCommand(service: Service, real: Service): string {
+  const { name } = real;
   const instances = name.includes('@') ? '' : ` '${name}?*.service'`;
   const properties = [...PROPERTIES, ...FAILED_START_PROPERTIES, ...DETAIL_PROPERTIES];
-  const show = `TZ=UTC systemctl${getUserFlag(service)} show --all ${name}${instances} -p ${properties.join()}`;
-  return [...listDetailCommands(service), show].join('; ');
+  const show = `TZ=UTC systemctl${getUserFlag(service)} show --all ${service.name}${instances} -p ${properties.join()}`;
+  return [...listDetailCommands(real), show].join('; ');
 }
 
 /** Before version 235, systemd omits `NRestarts`. Before version 240, it omits unset timestamps. */

@@ -13,6 +13,11 @@ export const parseUnits = (output: string): readonly Properties[] =>
 
 export const getName = (unit: Properties): string => unit.get('Id')?.replace(/\.service$/, '') ?? '';
 
+/** For an alias, such as Debian's `mysql`, `Id` has the real name. Only `Names` lists the one that was asked for. */
+export const findUnit = (units: readonly Properties[], name: string): Properties | undefined =>
+  units.find((unit) => getName(unit) === name) ??
+  units.find((unit) => listNames(unit, 'Names').some((one) => one === name || one === `${name}.service`));
+
 const toPropertyEntry = ([, name = '', value = '']: RegExpExecArray): [string, string] => [name, value.trim()];
 
 export const listNames = (unit: Properties, key: string): readonly string[] => unit.get(key)?.split(' ') ?? [];

@@ -6,6 +6,7 @@ import { parseDetails, type UnitDetails } from './details.js';
 import { getActiveStatus, getEndedStatus, getIdleStatus } from './no-main-process.js';
 import {
   countStarts,
+  findUnit,
   getName,
   listNames,
   type Properties,
@@ -21,20 +22,41 @@ export type LogFileResolver = (started: { readonly command: string; readonly fol
 /**
  * Parses one unit's status. The output has a `ps` line for each process, followed by the `systemctl show` properties of
  * each unit, separated by blank lines.
+ *
+ * @param isAlone - Set if the query was only about this unit and its instances, so that it needs no `Names`.
  */
-export function parseUnitStatus(output: string, name: string, resolveLogFile: LogFileResolver): Result<ProcessStatus> {
+export function parseUnitStatus(
+  output: string,
+  name: string,
+  resolveLogFile: LogFileResolver,
+  isAlone = false,
+): Result<ProcessStatus> {
   const units = parseUnits(output);
-  const properties = units.find((unit) => getName(unit) === name);
+  const properties = findUnit(units, name) ?? (isAlone ? findOnlyUnit(units) : undefined);
   if (!properties) return failure(`systemctl returned no status for ${name}`);
   const host = { ...parseDetails(output), stateCodes: parseProcessStates(output) };
   const status = getInstanceStatus(properties, units, host) ?? buildStatus(properties, host);
+  if (!status.ok) return status;
   const logFile = findLogFile(properties, resolveLogFile);
-  return status.ok && logFile !== null ? success({ ...status.value, logFile }) : status;
+  const realName = findRealName(output, name) ?? name;
+  return success({ ...status.value, ...(logFile !== null && { logFile }), ...(realName !== name && { realName }) });
+}
+
+function findOnlyUnit(blocks: readonly Properties[]): Properties | undefined {
+  const [first, ...instances] = blocks.filter((block) => block.has('Id'));
+  return first && instances.every((one) => getName(one).startsWith(getName(first))) ? first : undefined;
+}
+
+/** Reads a unit's own name, which differs from `name` if that is an alias, from any answer about it. */
+export function findRealName(output: string, name: string): string | undefined {
+  const units = parseUnits(output);
+  const unit = findUnit(units, name) ?? findOnlyUnit(units);
+  return unit && SAFE_NAME.test(getName(unit)) ? getName(unit) : undefined;
 }
 
 /** Checks whether the usual properties leave a unit's status open, because it has no main process and has not failed. */
 export function needsDetails(output: string, name: string): boolean {
-  const unit = parseUnits(output).find((one) => getName(one) === name);
+  const unit = findUnit(parseUnits(output), name);
   if (unit?.get('LoadState') !== 'loaded' || Number(unit.get('MainPID')) > 0) return false;
   const state = unit.get('ActiveState');
   return state === 'activating'
@@ -83,6 +105,7 @@ function getInstanceStatus(
 const DEPENDENCIES = ['Requires', 'BindsTo', 'PartOf'];
 export const STOP_PROPERTIES = [
   'Id',
+  'Names',
   'Type',
   'ActiveState',
   'TriggeredBy',
@@ -92,8 +115,11 @@ export const STOP_PROPERTIES = [
 ];
 
 /** Lists the stopped daemons other than `name`. Leaves out those that stop with it by design, or that run on demand. */
-export const listUnitStops = (output: string, name: string): readonly Stop[] =>
-  parseUnits(output).flatMap((unit) => {
+export function listUnitStops(output: string, declared: string): readonly Stop[] {
+  const units = parseUnits(output);
+  const own = findUnit(units, declared);
+  const name = own ? getName(own) : declared;
+  return units.flatMap((unit) => {
     const [startedAt, exitedAt] = [
       parseTimestamp(unit, 'ExecMainStartTimestamp'),
       parseTimestamp(unit, 'ExecMainExitTimestamp'),
@@ -107,6 +133,7 @@ export const listUnitStops = (output: string, name: string): readonly Stop[] =>
     if (!startedAt || !exitedAt || unit.get('ActiveState') !== 'inactive' || isOnDemand || isOwn) return [];
     return { name: getName(unit), atMs: Date.parse(exitedAt), ranMs: msBetween(startedAt, exitedAt) };
   });
+}
 
 /** systemd forgets the exit status of a stopped unit that is not enabled, so it seems never to have run. */
 function buildStatus(properties: Properties, host: HostFacts): Result<ProcessStatus> {
@@ -222,6 +249,9 @@ function findLogFile(properties: Properties, resolveLogFile: LogFileResolver): s
   const file = resolveLogFile({ command, folder: properties.get('WorkingDirectory') ?? '' });
   return file !== null && SAFE_PATH.test(file) ? file : null;
 }
+
+/** Matches names that are safe to put into a command unquoted. */
+const SAFE_NAME = /^\w[\w.@:-]*$/;
 
 /** Matches paths that are safe to put into a command unquoted. */
 const SAFE_PATH = /^(\/[A-Za-z0-9_@+][A-Za-z0-9_@+.-]*)+$/;
