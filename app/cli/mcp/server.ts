@@ -2,11 +2,14 @@ import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import {
   CallToolRequestSchema,
   type CallToolResult,
+  ErrorCode,
   ListToolsRequestSchema,
+  McpError,
   type Tool,
 } from '@modelcontextprotocol/sdk/types.js';
 import * as z from 'zod';
 import { formatErrorLine, MedicError } from '../../../src/domain/errors.js';
+import { toOneLine } from '../../../src/domain/text/plain-text.js';
 import { findFullDisk } from '../../instance/home-disk.js';
 import { toConnectionError } from '../connection-errors.js';
 import { EXIT, getExitCode } from '../exit-codes.js';
@@ -92,15 +95,21 @@ export function createMcpServer(options: AssistantOptions): McpServer {
   // The SDK's `registerTool` would reject invalid arguments before the audit sees them.
   mcp.server.setRequestHandler(ListToolsRequestSchema, () => ({ tools: TOOLS.map(describeTool) }));
   mcp.server.setRequestHandler(CallToolRequestSchema, async ({ params: { name, arguments: given = {} } }) => {
-    const output = await callTool(name, given, options).catch((error) => captureOutput(() => Promise.reject(error)));
+    const tool = TOOLS.find((one) => one.name === name);
+    // The protocol makes this an error of the request, whereas wrong arguments are a result that the model can read.
+    if (!tool) throw new McpError(ErrorCode.InvalidParams, `there is no tool named ${toOneLine(name, 100)}`);
+    const output = await callTool(tool, given, options).catch((error) => captureOutput(() => Promise.reject(error)));
     return toResult(output, Page.safeParse(given.page).data);
   });
   return mcp;
 }
 
-async function callTool(name: string, given: Record<string, unknown>, options: AssistantOptions): Promise<ToolOutput> {
-  const tool = TOOLS.find((one) => one.name === name);
-  if (!tool) throw new MedicError('MEDIC_USAGE', `there is no tool named ${name}`, 'List the tools again.');
+async function callTool(
+  tool: MedicTool,
+  given: Record<string, unknown>,
+  options: AssistantOptions,
+): Promise<ToolOutput> {
+  const { name } = tool;
   const { data, error } = buildInputSchema(tool).safeParse(given);
   const run = (secrets: Set<string>) =>
     captureOutput(async (screen) => {

@@ -58,3 +58,10 @@ it('answers no query that it cannot record', async () => {
     }),
   );
 }, 60_000);
+
+it('answers an unknown tool with a protocol error, and wrong arguments with a result', async () => {
+  await withAssistant(serve(createTemporaryFolder(), 'one'), async (call) => {
+    await expect(call('restart')).rejects.toMatchObject({ code: -32602 });
+    expect(await call('show_ticket', { page: 'last' })).toMatchObject({ isError: true });
+  });
+}, 120_000);
