@@ -2,6 +2,7 @@ import type { V1ObjectMeta } from '@kubernetes/client-node';
 import * as z from 'zod';
 import { type Instant, instant } from '../domain/ids.js';
 import type { KubernetesClient } from './client.js';
+import { ArtifactGenerator, findCopiedFolder } from './flux-artifacts.js';
 import { getObject, KubernetesError } from './objects.js';
 import { withShortTimeout } from './reader.js';
 
@@ -228,6 +229,7 @@ const Kustomization = z.object({
   status: z
     .object({
       lastAppliedRevision: text,
+      lastAppliedOriginRevision: text,
       lastAttemptedRevision: text,
       conditions: listOf(z.object({ type: z.string(), status: z.string(), lastTransitionTime: Time })),
     })
@@ -241,7 +243,8 @@ async function readKustomization(get: Get, { name, namespace = FLUX_NAMESPACE }:
   const path = buildPath('kustomize.toolkit.fluxcd.io/v1', 'kustomizations', namespace, name);
   const { spec, status } = await get(path, Kustomization);
   const { lastAppliedRevision, lastAttemptedRevision = lastAppliedRevision, conditions = [] } = status ?? {};
-  const applied = lastAppliedRevision && toCommit(lastAppliedRevision);
+  // An ExternalArtifact's own revision is a digest of its content.
+  const revision = status?.lastAppliedOriginRevision || lastAppliedRevision;
   // A revision that breaks a health check never counts as applied. The condition's time moves with each reconciliation.
   const ready = conditions.find(({ type }) => type === 'Ready');
   const syncs: Sync[] =
@@ -255,7 +258,11 @@ async function readKustomization(get: Get, { name, namespace = FLUX_NAMESPACE }:
           },
         ]
       : [];
-  return { source: await readGitSource(get, { ...spec, namespace, syncedRevision: applied }), spec, syncs };
+  const own = { ...spec, namespace, syncedRevision: revision && toCommit(revision) };
+  if (spec.sourceRef.kind !== 'ExternalArtifact') return { source: await readGitSource(get, own), spec, syncs };
+  const origin = await findArtifactOrigin(get, own).catch(() => undefined);
+  const source = origin && (await readGitSource(get, origin));
+  return { source, spec: source ? { ...spec, path: source.path } : spec, syncs };
 }
 
 interface FluxSource extends Pick<ReconcilerSource, 'syncedRevision'> {
@@ -264,14 +271,25 @@ interface FluxSource extends Pick<ReconcilerSource, 'syncedRevision'> {
   readonly path?: string;
 }
 
+const SOURCE_API = 'source.toolkit.fluxcd.io/v1';
+const ExternalArtifact = z.object({ spec: z.object({ sourceRef: SourceRef }) });
+
+/** Follows a folder of an ExternalArtifact back to the source from which an ArtifactGenerator copied it. */
+async function findArtifactOrigin(get: Get, from: FluxSource): Promise<FluxSource | undefined> {
+  const { name, namespace: where = from.namespace } = from.sourceRef;
+  const { spec } = await get(buildPath(SOURCE_API, 'externalartifacts', where, name), ExternalArtifact);
+  const { kind, name: maker, namespace = where } = spec.sourceRef;
+  if (kind !== 'ArtifactGenerator') return undefined;
+  const path = buildPath('source.extensions.fluxcd.io/v1beta1', 'artifactgenerators', namespace, maker);
+  const copied = findCopiedFolder(await get(path, ArtifactGenerator), name, from.path ?? '.');
+  return copied && { ...copied, namespace, syncedRevision: from.syncedRevision };
+}
+
 async function readGitSource(get: Get, from: FluxSource): Promise<ReconcilerSource | undefined> {
   const { sourceRef, namespace, path = '.', syncedRevision } = from;
   if (sourceRef.kind !== 'GitRepository') return undefined;
   const { name, namespace: where = namespace } = sourceRef;
-  const found = await get(
-    buildPath('source.toolkit.fluxcd.io/v1', 'gitrepositories', where, name),
-    GitRepository,
-  ).catch(() => undefined);
+  const found = await get(buildPath(SOURCE_API, 'gitrepositories', where, name), GitRepository).catch(() => undefined);
   if (!found) return undefined;
   const { url, ref = {} } = found.spec;
   // This is Flux's order of precedence.

@@ -106,7 +106,15 @@ describe('the Helm chart', () => {
     expect(roles.map(({ metadata, rules = [] }) => [metadata?.name, ...rules.flatMap((one) => one.resources)])).toEqual(
       [
         ['default-medic-nodes', 'nodes', 'storageclasses'],
-        ['default-medic-reconcilers', 'applications', 'kustomizations', 'helmreleases', 'gitrepositories'],
+        [
+          'default-medic-reconcilers',
+          'applications',
+          'kustomizations',
+          'helmreleases',
+          'gitrepositories',
+          'externalartifacts',
+          'artifactgenerators',
+        ],
       ],
     );
   });

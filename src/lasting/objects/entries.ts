@@ -65,7 +65,7 @@ const identify = ({ data }: YamlDocument): string =>
   JSON.stringify([getFolder(data), getChild(data, 'ref'), getField(data, 'helm.valueFiles') ?? []]);
 
 function readLiveSources({ reconciler, folder, valueFiles }: Target): readonly YamlDocument[] {
-  // The path of a Flux Kustomization is one in this repository only if its source is a GitRepository.
+  // The path of a Flux Kustomization is one in this repository only if its source leads to a GitRepository.
   const spec = folder === undefined && reconciler?.kind !== 'Application' ? undefined : reconciler?.spec;
   if (!spec && folder === undefined) return [];
   const text = stringify(

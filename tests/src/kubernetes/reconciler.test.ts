@@ -141,6 +141,54 @@ it.each([
   expect((await read(objects, appliedBy('kustomize')))?.source?.branch).toBe(branch);
 });
 
+function readArtifact(path: string, copy: readonly object[], more: Parameters<typeof serve>[0] = {}) {
+  const sources = [
+    { alias: 'repo', kind: 'GitRepository', name: 'fleet', namespace: 'git' },
+    { alias: 'chart', kind: 'OCIRepository', name: 'fleet' },
+  ];
+  const artifacts = [
+    { name: 'cart', copy: [{ from: '@repo/cart/**', to: '@artifact/' }] },
+    { name: 'web', copy },
+  ];
+  const objects = {
+    'flux/kustomizations/apps': {
+      spec: { path, sourceRef: { kind: 'ExternalArtifact', name: 'web' } },
+      status: { lastAppliedRevision: 'latest@sha256:0f', lastAppliedOriginRevision: `main@sha1:${NEW}` },
+    },
+    'flux/externalartifacts/web': { spec: { sourceRef: { kind: 'ArtifactGenerator', name: 'split' } } },
+    'flux/artifactgenerators/split': { spec: { sources, artifacts } },
+    'git/gitrepositories/fleet': { spec: { url: 'https://git.example/fleet', ref: { branch: 'main' } } },
+  };
+  return read({ ...objects, ...more }, appliedBy('kustomize'));
+}
+
+const copy = (from: string, to: string, strategy?: string) => ({ from, to: `@artifact/${to}`, strategy });
+
+it.each([
+  ['./', [copy('@repo/apps/web/**', '')], './apps/web'],
+  ['./prod', [copy('@repo/apps/base/**', 'base/'), copy('@repo/apps/prod/**', 'prod/')], './apps/prod'],
+  ['deploy/web/prod', [copy('@repo/apps/web/', 'deploy/')], './apps/web/prod'],
+  ['./apps', [copy('@repo/**', '')], './apps'],
+])('follows the folder %s of an ExternalArtifact back to Git, case %#', async (folder, copies, path) => {
+  expect(await readArtifact(folder, copies)).toMatchObject({
+    source: { repositoryUrl: 'https://git.example/fleet', path, branch: 'main', syncedRevision: NEW },
+    spec: { path },
+  });
+});
+
+it.each([
+  ['rearranges folders', [copy('@repo/shared/**', 'base/'), copy('@repo/apps/prod/**', 'prod/')], {}],
+  ['replaces a file', [copy('@repo/apps/**', ''), copy('@repo/env/eu.yaml', 'prod/env.yaml')], {}],
+  ['has a second source', [copy('@repo/apps/**', ''), copy('@chart/apps/**', '')], {}],
+  ['is not from Git', [copy('@chart/**', '')], {}],
+  ['unpacks an archive', [copy('@repo/prod', '', 'Extract')], {}],
+  ['has nothing in that folder', [copy('@repo/apps/pro/**', 'pro/')], {}],
+  ['may not be read', [copy('@repo/**', '')], { 'flux/artifactgenerators/split': 403 }],
+])('gives no folder for an ExternalArtifact whose generator %s', async (_, copies, more) => {
+  const found = await readArtifact('./prod', copies, more);
+  expect(found).toMatchObject({ kind: 'Kustomization', source: undefined, spec: { path: './prod' } });
+});
+
 it('asks nothing about an object that only Helm has installed', async () => {
   expect(await read({}, { labels: { 'app.kubernetes.io/instance': 'shop' } })).toBeNull();
 });

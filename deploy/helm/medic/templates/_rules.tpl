@@ -110,5 +110,6 @@
 - { apiGroups: [argoproj.io], resources: [applications], verbs: [get, list] }
 - { apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations], verbs: [get] }
 - { apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases], verbs: [get] }
-- { apiGroups: [source.toolkit.fluxcd.io], resources: [gitrepositories], verbs: [get] }
+- { apiGroups: [source.toolkit.fluxcd.io], resources: [gitrepositories, externalartifacts], verbs: [get] }
+- { apiGroups: [source.extensions.fluxcd.io], resources: [artifactgenerators], verbs: [get] }
 {{- end }}
