@@ -152,15 +152,18 @@
   routine: reload [<name>] | (unban | set <name> unbanip) <ip>...
 
 - program: ipset
+  needsModule: ip_set
   privilegedRead: (list | -L) [<name> | -n | -t]...
   notRead: flush
 
 - program: ipvsadm
   needsRoot: true
+  needsModule: ip_vs
   privilegedRead: -{L,l}{<flags:nc>,} [-n | -c | --stats | --rate]...
   notRead: -C
 
 - program: conntrack
+  needsModule: nf_conntrack
   privilegedRead: -C | -S | -L [-p <id> | -{s,d} <ip> | --{sport,dport} <number> | --state <id>]...
   notRead: -F
 

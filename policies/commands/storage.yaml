@@ -127,12 +127,14 @@
 
 # A number would make these repeat.
 - program: zpool
+  needsModule: zfs
   privilegedRead: "{status,list,iostat} [<word> | -<flags:vxHPp>]... | get <list> [<word>]"
   notRead: offline tank sda
   routine: scrub [-s | -p] <word> | trim <word>
   destructive: destroy | labelclear | create
 
 - program: zfs
+  needsModule: zfs
   privilegedRead: "{list,get} [<list> | <resource> | -<flags:rHptosSd>]..."
   notRead: set readonly=on tank
   routine: snapshot [-r] <resource>
@@ -205,6 +207,7 @@
 
 - program: drbdadm
   needsRoot: true
+  needsModule: drbd
   privilegedRead: "{status,role,cstate,dstate} [<name>...]"
   notRead: primary r0
   routine: "{verify,resume-sync} <name>"

@@ -40,7 +40,8 @@ function defineLists(command: string, table: CommandTable): string {
     defineLookup(
       'find_form',
       reads,
-      ({ venue, folder, pattern }) => `venue=${venue} start_in=${folder} form=${quote(pattern)}`,
+      ({ venue, folder, module, pattern }) =>
+        `venue=${venue} start_in=${folder} module=${quote(module)} form=${quote(pattern)}`,
     ),
     defineLookup(
       'find_file_options',

@@ -139,6 +139,7 @@ const BUILT_IN_READS = Object.entries(VENUES).flatMap(([venue, forms]) =>
     venue,
     pattern: `^(${form})$`,
     folder: '.',
+    module: '',
   })),
 );
 
@@ -153,7 +154,8 @@ export function findPrivilegedRead(program: string, table: CommandTable) {
   const venue = known.some(({ entry }) => entry.needsRoot) ? 'root' : 'outside';
   const forms = known.flatMap(({ forms: { privilegedRead } }) => privilegedRead ?? []);
   if (forms.length === 0) return undefined;
-  return { programs: [program], venue, pattern: `^(${forms.map(toHostForm).join('|')})$`, folder: '/' };
+  const module = known.find(({ entry }) => entry.needsModule)?.entry.needsModule ?? '';
+  return { programs: [program], venue, pattern: `^(${forms.map(toHostForm).join('|')})$`, folder: '/', module };
 }
 
 /**

@@ -17,6 +17,7 @@ type Forms = string | readonly string[];
 export interface CommandEntry extends Readonly<Partial<Record<FormKey | 'options', Forms>>> {
   readonly program: string;
   readonly needsRoot?: boolean;
+  readonly needsModule?: string;
   readonly notRead?: string;
 }
 

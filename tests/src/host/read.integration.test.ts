@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../src/host/local.js';
@@ -26,6 +26,18 @@ describe.each([
     const commands = buildCommandTable([{ program: 'printenv', privilegedRead: 'PWD' }], false);
     const request = { command: 'cd /tmp; printenv PWD', timeoutMs: 30_000, maxBytes: 4_096 };
     expect((await runRead(host, { ...request, commands })).output).toBe('/\n');
+  });
+
+  it('runs a read that would load a kernel module only if that is loaded', async () => {
+    const readWith = (needsModule: string) => {
+      const commands = buildCommandTable([{ program: 'printenv', privilegedRead: 'PWD', needsModule }], false);
+      return runRead(host, { command: 'printenv PWD 2>&1', timeoutMs: 30_000, maxBytes: 4_096, commands });
+    };
+    expect(await readWith('absent_fs')).toMatchObject({
+      output: expect.stringMatching(/^medic: .*absent_fs is not loaded.*\n$/),
+      outcome: { exitCode: 1 },
+    });
+    expect((await readWith(readdirSync('/sys/module')[0] ?? '')).output).toBe('/\n');
   });
 
   it('runs privileged reads side by side, and ends one whose reader has gone', async () => {

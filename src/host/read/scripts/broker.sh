@@ -46,7 +46,7 @@ handle_request() {
 }
 
 # is_listed PROGRAM ENCODED_ARGUMENTS
-# Checks a command against privileged-reads.ts, and sets "venue" and "start_in".
+# Checks a command against privileged-reads.ts, and sets "venue", "start_in" and "module".
 # In the C locale, character ranges mean what they say.
 is_listed() {
   local LC_ALL=C form in_container='^ exec [A-Za-z0-9_][A-Za-z0-9_.-]* ([A-Za-z0-9_-]+)( .*)?$'
@@ -79,6 +79,10 @@ run_inside() {
 # The handler outside the sandbox. The command has the login's own rights, or those that sudo gives it.
 run_outside() {
   if is_listed "$1" "$arguments" && [ "$venue" != inside ]; then
+    if [[ -n $module && ! -d /sys/module/$module ]]; then
+      echo "medic: the kernel module $module is not loaded, and this command would load it" >&2
+      exit 1
+    fi
     [ "$start_in" = . ] || cd "$start_in" || exit
     if [[ $user = sudo:* ]]; then
       run_as_user "${user#sudo:}" "$@"
