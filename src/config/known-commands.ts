@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import * as z from 'zod';
 import { hasBuiltInRules } from '../policy/classify.js';
 import { matchExactly } from '../policy/commands/match.js';
@@ -35,6 +36,11 @@ export const KnownCommand = z
       .boolean()
       .optional()
       .describe('Runs the privileged reads as root even without `sudo`, where Medic reads as root.'),
+    needsModule: z
+      .string()
+      .regex(/^\w+$/, { error: 'must be the name of a kernel module, like `ip_vs`' })
+      .optional()
+      .describe('A kernel module that the privileged reads would load. They run only if it is loaded already.'),
     notRead: z.string().max(MAX_FORM_LENGTH).optional().describe('A test: arguments that must not match a read.'),
     routine: forms('Changes that one approver may allow, with any argument that the form matches.'),
     destructive: forms('Words with which it destroys or rewrites data. Such a step is refused.'),
@@ -47,12 +53,23 @@ export const KnownCommand = z
 
 export const KnownCommands = z.array(KnownCommand.check(crossCheck(checkAddedReads))).max(MAX_ENTRIES);
 
-type Problem = readonly [key: keyof CommandEntry, message: string, value: unknown];
+type Problem = readonly [key: keyof CommandEntry, message: string, value: string | number];
 
 function checkEntry(entry: CommandEntry, context: z.RefinementCtx): void {
   const problems = [...checkPrograms(entry), ...checkForms(entry)];
-  for (const [key, message, value] of problems.length > 0 ? problems : checkNotRead(entry))
-    addIssue(context, [key], message, value);
+  for (const [key, message, input] of problems.length > 0 ? problems : checkNotRead(entry)) {
+    const { path, offset } = locateForm(entry[key], String(input));
+    context.addIssue({ code: 'custom', path: [key, ...path], message, input, params: { offset } });
+  }
+}
+
+/** Finds a form in a list or a `|` block, so that its error names its own line. */
+function locateForm(forms: unknown, form: string): { readonly path: readonly number[]; readonly offset?: number } {
+  const lines: readonly string[] = typeof forms === 'string' ? forms.split('\n') : Array.isArray(forms) ? forms : [];
+  const at = lines.findIndex((line) => line.trim() === form);
+  if (at < 0) return { path: [] };
+  if (typeof forms !== 'string') return { path: [at] };
+  return { path: [], offset: lines.slice(0, at).join('\n').length + Math.sign(at) + (lines[at]?.indexOf(form) ?? 0) };
 }
 
 function checkPrograms(entry: CommandEntry): Problem[] {
@@ -89,8 +106,10 @@ function findProblem(
 ): string | null {
   if (form.length > MAX_FORM_LENGTH || /[^ -~]/.test(form))
     return `must be at most ${MAX_FORM_LENGTH} printable ASCII characters`;
-  if (listPrograms(entry).some((name) => form.startsWith(`${name} `))) return "must leave out the program's name";
-  if (isLoose && form.includes('"')) return 'must list single words without quotes';
+  if (startsWithProgram(form, entry)) return "must leave out `sudo` and the program's name";
+  if (isLoose && /"|(^| )'/.test(form)) return 'must list single words without quotes';
+  const slip = findSlip(form, isLoose);
+  if (slip) return slip;
   if (isPrivileged && /<(file|host|unit)>/.test(form))
     return 'must do without `<file>`, `<host>` and `<unit>` in a privileged read, because the host cannot check them';
   try {
@@ -99,6 +118,21 @@ function findProblem(
   } catch (error) {
     return keepError(error).message;
   }
+}
+
+function startsWithProgram(form: string, entry: CommandEntry): boolean {
+  const names = ['sudo', ...listPrograms(entry).map((name) => posix.basename(name))];
+  return [...form.matchAll(/(?:^|\|) *([\w./-]+) (?!\|)/g)].some(([, word = '']) =>
+    names.includes(posix.basename(word)),
+  );
+}
+
+/** Each of these would be a valid form that matches nothing, so that a refusal would silently not apply. */
+function findSlip(form: string, isLoose: boolean): string | null {
+  const words = form.replace(/"[^"]*"|\\.|\{\S*\}/g, '_');
+  if ((isLoose ? /[,;]/ : /[,;]( |$)/).test(words)) return 'must have `|` between forms instead of a comma or a semicolon';
+  if (words.startsWith('- ')) return 'must be a list or a `|` block, but not both';
+  return /(^| )#/.test(words) ? 'must have no comment inside a `|` block' : null;
 }
 
 function checkNotRead(entry: CommandEntry): Problem[] {

@@ -53,6 +53,7 @@ function throwUnreadable(path: string, why: string): never {
  *
  * In the schema, name each mapping with `z.strictObject(...).describe('a policy')`, so that error messages can call it
  * "a policy". A custom error message is printed after the key's name, so word it like "must be a duration like `1h`".
+ * A custom issue's `params.offset` places it within a text value.
  *
  * Throws `MEDIC_CONFIG_SYNTAX`, `MEDIC_CONFIG_UNKNOWN_KEY` or `MEDIC_CONFIG_INVALID`, with the line and column of each
  * problem. The first problem determines the error code.
@@ -120,7 +121,9 @@ function reportInvalidValue(issue: z.core.$ZodIssue, source: YamlSource): Config
   const name = issue.path.length === 0 ? 'The file' : `\`${formatYamlPath(source.getWrittenPath(issue.path))}\``;
   const errorText =
     issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${describeReceived(issue)}.`;
-  return { code: 'MEDIC_CONFIG_INVALID', at: source.getPosition(issue.path), message: errorText };
+  const offset: number | undefined = issue.code === 'custom' ? issue.params?.offset : undefined;
+  const at = offset === undefined ? source.getPosition(issue.path) : source.getTextPosition(issue.path, offset);
+  return { code: 'MEDIC_CONFIG_INVALID', at, message: errorText };
 }
 
 /** Describes the value received, unless the key's name suggests a secret. */

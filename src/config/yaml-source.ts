@@ -1,5 +1,5 @@
-import type { Document, ErrorCode, Node } from 'yaml';
-import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from 'yaml';
+import type { Document, ErrorCode, Node, Scalar } from 'yaml';
+import { isMap, isNode, isPair, isScalar, LineCounter, parseDocument, visit } from 'yaml';
 import { toOneLine } from '../domain/text/plain-text.js';
 import type { ConfigIssue, Position } from './config-issue.js';
 import { buildConfigError } from './config-issue.js';
@@ -10,6 +10,8 @@ export interface YamlText {
   readonly text: string;
   /** The file line on which the text starts. It is 1 unless the text is another file's front matter. */
   readonly firstLine?: number;
+  /** Set for the file of another program that applies YAML 1.1's merge keys (`<<`). */
+  readonly hasMergeKeys?: boolean;
 }
 
 export type YamlPath = readonly PropertyKey[];
@@ -31,15 +33,15 @@ export interface YamlSource {
  * Parses one YAML 1.2 document without executing anything. Duplicate keys, unknown tags, unresolved aliases and
  * additional documents are errors. Throws `MEDIC_CONFIG_SYNTAX`, listing every problem.
  */
-export function parseYamlSource({ path, text: given, firstLine = 1 }: YamlText): YamlSource {
+export function parseYamlSource({ path, text: given, firstLine = 1, hasMergeKeys }: YamlText): YamlSource {
   const text = normalizeYamlSpaces(given);
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: hasMergeKeys });
   const at = (offset: number): Position => {
     const { line, col } = lines.linePos(offset);
     return { line: line + firstLine - 1, column: col };
   };
-  const complaints = [...listSyntaxIssues(document, text, at), ...listUnusableValues(document, at)];
+  const complaints = [...listSyntaxIssues(document, text, at), ...listUnusableValues(document, text, at)];
   if (complaints.length > 0) throw buildConfigError(path, complaints);
   return {
     value: toPlainValue(document, path, at),
@@ -105,8 +107,11 @@ function findRootCause(text: string, offset: number): SyntaxIssue | null {
 
 const getKeyAt = (text: string, offset: number): string => /^[^\s:]+/.exec(text.slice(offset))?.[0] ?? '';
 
-/** Finds values that parse but are unusable: unresolved aliases, and characters corrupted when the file was saved. */
-function listUnusableValues(document: Document.Parsed, at: (offset: number) => Position): ConfigIssue[] {
+/**
+ * Finds values that parse but are unusable: unresolved aliases, characters corrupted when the file was saved, and
+ * forms of a command that YAML has joined into one.
+ */
+function listUnusableValues(document: Document.Parsed, text: string, at: (offset: number) => Position): ConfigIssue[] {
   const found: ConfigIssue[] = [];
   const complain = (errorText: string, { range }: Node) =>
     found.push({ code: 'MEDIC_CONFIG_SYNTAX', at: at(range?.[0] ?? 0), message: errorText });
@@ -114,7 +119,8 @@ function listUnusableValues(document: Document.Parsed, at: (offset: number) => P
     Alias(_key, alias) {
       if (!alias.resolve(document)) complain(`\`*${alias.source}\` does not match any anchor defined above it.`, alias);
     },
-    Scalar(_key, scalar) {
+    Scalar(_key, scalar, ancestors) {
+      if (isCommandForm(ancestors) && joinsLines(scalar, text)) complain(JOINED_FORMS_ERROR, scalar);
       if (typeof scalar.value === 'string' && scalar.value.includes(REPLACEMENT_CHARACTER))
         complain(
           `\`${toOneLine(scalar.value, 60)}\` contains a character that is not valid UTF-8: save the file as UTF-8.`,
@@ -123,6 +129,21 @@ function listUnusableValues(document: Document.Parsed, at: (offset: number) => P
     },
   });
   return found;
+}
+
+const JOINED_FORMS_ERROR =
+  'YAML joins the lines of this value into one form. Put `|` after the key, or `- ` before each form.';
+
+function isCommandForm(ancestors: readonly unknown[]): boolean {
+  const keys = ancestors.flatMap((one) => (isPair(one) ? String(one.key) : []));
+  return keys.at(-2) === 'knownCommands' && keys.at(-1) !== 'program' && keys.at(-1) !== 'notRead';
+}
+
+/** A line break beside the `|` between two alternatives does no harm. */
+function joinsLines({ type, range }: Scalar, text: string): boolean {
+  if (!range || type === 'BLOCK_LITERAL') return false;
+  const written = text.slice(range[0], range[1]);
+  return /[^|\s][ \t\r]*\n\s*[^|\s]/.test(type === 'BLOCK_FOLDED' ? written.replace(/^.*/, '') : written);
 }
 
 /** The replacement character, which decoding substitutes for invalid UTF-8. */
