@@ -44,7 +44,7 @@ export const listUnparsed = ({ text }: SourceFile): readonly string[] =>
   );
 
 function parseRange(file: SourceFile, start: number, end: number): readonly YamlDocument[] {
-  return parseAllDocuments(file.text.slice(start, end), { logLevel: 'silent' }).flatMap((document) => {
+  return parseAllDocuments(file.text.slice(start, end), { logLevel: 'silent', merge: true }).flatMap((document) => {
     if (document.errors.length > 0) return [];
     try {
       return {
@@ -97,14 +97,17 @@ interface Position extends Pick<Leaf, 'file' | 'isAnchored'> {
 
 const MAX_DEPTH = 64;
 
+/** The parser turns the key `<<` into a symbol. */
+const isMerge = ({ key }: { readonly key: unknown }): boolean => isScalar(key) && typeof key.value === 'symbol';
+
 function listLeaves(node: unknown, keys: readonly string[], outer: Position, depth = 0): Leaf[] {
   if (depth > MAX_DEPTH) throw new RangeError('the document is nested too deeply');
   const at = isNode(node) && node.anchor ? { ...outer, isAnchored: true } : outer;
   const descend = (child: unknown, ...key: string[]) => listLeaves(child, [...keys, ...key], at, depth + 1);
   if (isAlias(node)) return descend(node.resolve(at.document));
   if (isMap(node)) {
-    const own = node.items.filter(({ key }) => String(key) !== '<<');
-    const merged = node.get('<<');
+    const own = node.items.filter((pair) => !isMerge(pair));
+    const merged = node.items.find(isMerge)?.value;
     const inherited = (isSeq(merged) ? merged.items.toReversed() : [merged]).flatMap((one) => descend(one));
     return [
       ...inherited.filter((leaf) => !node.has(leaf.keys[keys.length])),

@@ -196,9 +196,9 @@ class PlayReader {
   #parse(file: string): unknown {
     const text = this.#project.files.get(file)?.toString('utf8');
     if (text === undefined) return this.#refuse({ file }, 'the file does not exist');
-    // Ansible's custom YAML tags are read as plain text.
+    // Ansible's custom YAML tags are read as plain text. It applies merge keys, which can add a keyword to a task.
     const lines = new LineCounter();
-    const document = parseDocument(text, { logLevel: 'silent', lineCounter: lines });
+    const document = parseDocument(text, { logLevel: 'silent', lineCounter: lines, merge: true });
     const [error] = document.errors;
     if (error) return this.#refuse({ file }, error.message, 'MEDIC_CONFIG_SYNTAX');
     const value: unknown = document.toJS({ maxAliasCount: 100 });

@@ -87,9 +87,9 @@ export interface TiupCluster extends Pick<SubjectDraft, 'tools'> {
 
 /** Reads a `tiup cluster deploy` topology or a cluster's `meta.yaml`, and finds the certificates beside it. */
 export async function loadTiup(path: string): Promise<TiupCluster> {
-  const { text } = await readConfigText(path);
-  const isMeta = parseYaml({ path, text }, TopologyOrMeta).topology !== undefined;
-  const meta = isMeta ? parseYaml({ path, text }, Meta) : { topology: parseYaml({ path, text }, Topology) };
+  const file = { path, text: (await readConfigText(path)).text, hasMergeKeys: true };
+  const isMeta = parseYaml(file, TopologyOrMeta).topology !== undefined;
+  const meta = isMeta ? parseYaml(file, Meta) : { topology: parseYaml(file, Topology) };
   const { topology } = meta;
   const tls = topology.global.enable_tls === true;
   const draftHost = createHostDrafter(meta, findExistingFile(dirname(resolve(path)), 'ssh', 'id_rsa'));

@@ -50,6 +50,11 @@ describe('the tasks of a play', () => {
       '- {name: n, local_action: command id}',
       'is not allowed, because it could run outside its target host',
     ],
+    [
+      'is delegated by a merge key',
+      '- {name: n, command: id, <<: {delegate_to: localhost}}',
+      'is not allowed, because it could run outside its target host',
+    ],
     ['disables check mode', '- {name: n, command: id, check_mode: false}', 'so a dry run could make changes'],
     [
       'disables check mode with `no`, which Ansible reads as false',
