@@ -130,7 +130,8 @@ function startsWithProgram(form: string, entry: CommandEntry): boolean {
 /** Each of these would be a valid form that matches nothing, so that a refusal would silently not apply. */
 function findSlip(form: string, isLoose: boolean): string | null {
   const words = form.replace(/"[^"]*"|\\.|\{\S*\}/g, '_');
-  if ((isLoose ? /[,;]/ : /[,;]( |$)/).test(words)) return 'must have `|` between forms instead of a comma or a semicolon';
+  if ((isLoose ? /[,;]/ : /[,;]( |$)/).test(words))
+    return 'must have `|` between forms instead of a comma or a semicolon';
   if (words.startsWith('- ')) return 'must be a list or a `|` block, but not both';
   return /(^| )#/.test(words) ? 'must have no comment inside a `|` block' : null;
 }
