@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { crossCheck } from '../../src/config/cross-check.js';
 import { shortNameSchema } from '../../src/config/name.js';
 import { addIssue } from '../../src/config/schema-issues.js';
+import { expandPattern, expandPatterns, MAX_EXPANSIONS } from '../../src/drift/host-index/path-patterns.js';
 import { ACCESS_LEVELS, type HostSettings } from '../../src/host/settings.js';
 import { isJumpList } from '../../src/host/ssh-jump.js';
 
@@ -81,9 +82,15 @@ export const HOST_FIELDS = {
         .max(200)
         .regex(/^\/[^*\p{Cc}]*(\*+[^*\p{Cc}]*){0,2}$/u, {
           error: 'must be an absolute path with at most two `*`, such as `/etc/app/*.cache`',
+        })
+        .refine((pattern) => expandPattern(pattern) !== null, {
+          error: `may have only the wildcards \`*\`, \`?\`, \`[ab]\`, \`[0-9]\` and \`{a,b}\`, for up to ${MAX_EXPANSIONS} combinations`,
         }),
     )
     .max(100)
+    .refine((patterns) => expandPatterns(patterns).length <= 2 * MAX_EXPANSIONS, {
+      error: `has more than ${2 * MAX_EXPANSIONS} combinations of \`[ab]\` and \`{a,b}\`: use \`?\` or \`*\` instead`,
+    })
     .optional()
     .describe("Files and folders to leave out of Medic's index of the host, such as `/etc/app/*.cache`."),
   systemd: z

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { isWithin } from '../../policy/classifiers/paths.js';
+import { expandPatterns } from './path-patterns.js';
 
 /** What Medic remembers of one host's configuration. All text is redacted, and times are by Medic's clock. */
 export interface HostFiles {
@@ -91,9 +92,9 @@ export const LIMITS = {
   pastMs: 30 * 24 * 3_600_000,
 };
 
-/** Matches the paths that `find -path` does, and whatever is under them. Only `*` and `?` are wildcards. */
+/** Matches the paths that `find -path` does once the patterns are expanded, and whatever is under them. */
 export function createExclusion(patterns: readonly string[]): (path: string) => boolean {
-  const sources = patterns.map((pattern) =>
+  const sources = expandPatterns(patterns).map((pattern) =>
     pattern
       .replace(/[\\^$.+()[\]{}|]/g, '\\$&')
       .replace(/\*+/g, '.*')

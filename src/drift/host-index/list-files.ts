@@ -6,6 +6,7 @@ import { parseClock } from '../snapshot/host-facts.js';
 import { Records } from '../snapshot/records.js';
 import { asRoot } from '../snapshot/script/build-script.js';
 import { createExclusion, type FileVersion, LIMITS, type Scope } from './files.js';
+import { expandPatterns } from './path-patterns.js';
 
 /** How an index reaches its host. */
 export interface Login {
@@ -52,7 +53,7 @@ const buildScript = ({ isContainer = false }: Login, { roots, named, above, excl
     index_roots: roots,
     named,
     above,
-    excluded: excluded.map((pattern) => pattern.replace(/[[\\]/g, '\\$&')),
+    excluded: expandPatterns(excluded).map((pattern) => pattern.replace(/[[\\]/g, '\\$&')),
     inside: isContainer,
     known_digest: knownDigest,
     max_bytes: MAX_BYTES,

@@ -58,6 +58,11 @@ it('lists changed hosts first, and none that is closed or has snapshots turned o
 
 it.each([
   [['/etc/app/*.cache', '/etc/**/tmp/'], true],
+  [['/etc/{a,b}', '/etc/app/[a-f].conf'], true],
+  [['/etc/[!a]'], false],
+  [['/etc/app{1..3}'], false],
+  [['/etc/[a-z][a-z][a-z]'], false],
+  [Array(30).fill('/etc/[a-z]'), false],
   [['etc/app'], false],
   [['/etc/*a*a*a*b'], false],
   [Array(101).fill('/etc/a'), false],
