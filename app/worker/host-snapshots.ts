@@ -3,6 +3,7 @@ import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
 import type { HostIndex } from '../../src/drift/host-index/host-index.js';
 import { watchNodeChanges } from '../../src/drift/seen/watch.js';
 import { takeSnapshot } from '../../src/drift/snapshot/collect.js';
+import { openKeyedHash } from '../../src/drift/snapshot/keyed-hash.js';
 import { advanceBaseline, openBaselineStore } from '../../src/drift/snapshot/store.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import { type LogSeen, openSeenLog } from '../../src/evidence/seen-changes.js';
@@ -138,11 +139,12 @@ export async function visitHost(name: string, visit: Visit): Promise<void> {
   ];
   const nodes = open.subject.describeNodes?.(await open.observer.observe('vitals', signal)) ?? [];
   const findIndex = () => index;
+  const getHash = () => openKeyedHash(objects);
   const onReading = watchNodeChanges(name, { ...visit, findIndex, objects, hosts: open.hosts });
   for (const node of nodes.filter(({ isUp }) => isUp)) {
     const snapshot = await takeSnapshot(
       node,
-      { hosts: open.hosts, http: open.observer.http, secrets, findIndex, onReading, now },
+      { hosts: open.hosts, http: open.observer.http, secrets, findIndex, onReading, getHash, now },
       { signal, hostFactsAfterMs: beganMs },
     );
     if (!snapshot) continue;

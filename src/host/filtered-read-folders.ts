@@ -6,6 +6,7 @@ import {
   describeCredentialFiles,
   describeUnread,
   type MaskedText,
+  markChangedLines,
   mask,
   maskFiles,
   type Reader,
@@ -250,6 +251,6 @@ function comparePair(
     return { command: printLine(line.replace('Files', 'Binary files')), note: '' };
   if (before.text.equals(after.text)) return { command: printLine(`${line} only in redacted values`), note: '' };
   const labels = files.map(({ name }) => `--label ${quote(name)}`).join(' ');
-  const compare = `diff ${args} ${labels} <(${print(before.text)}) <(${print(after.text)})`;
+  const compare = `diff ${args} ${labels} <(${print(before.text)}) <(${print(markChangedLines(before, after).text)})`;
   return { command: `${printLine(`diff ${before.name} ${after.name}`)}; ${compare}`, note: '' };
 }

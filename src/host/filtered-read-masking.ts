@@ -1,9 +1,8 @@
-import { memoize } from '../domain/memoize.js';
 import { formatCountWithNoun, formatFirst } from '../domain/render/format-values.js';
 import type { Result } from '../domain/result.js';
 import type { Audience } from '../domain/text/file-shapes.js';
-import { getAudience, hasSecretName, type Redact, redactFile } from '../policy/secret-files.js';
-import { type Capture, capture, LIMITS, type NamedText, toBatches } from './filtered-read-scripts.js';
+import { dependsOnAudience, getAudience, hasSecretName, type Redact, redactFile } from '../policy/secret-files.js';
+import { type Capture, capture, LIMITS, type NamedText, PRINT_MODES, toBatches } from './filtered-read-scripts.js';
 
 export interface Reader {
   readonly redact: Redact;
@@ -16,6 +15,8 @@ export interface MaskedText extends NamedText {
   readonly isChanged: boolean;
   readonly isLarge: boolean;
   readonly isWithheld?: true;
+  /** Set if redaction changed the text. It must not be shown. */
+  readonly original?: string;
 }
 
 /** The exit code with which a host withholds a file. See `read/scripts/files.sh`. */
@@ -26,28 +27,25 @@ const MAX_ERROR_CHARS = 16_384;
 
 type RawText = Omit<Capture, 'index' | 'role'>;
 
+/** Redacts files by the modes that the host has printed. One whose mode is not there counts as restricted. */
+export function maskByModes(files: readonly RawText[], modes: Capture | undefined, redact: Redact): MaskedText[] {
+  const lines = String(modes?.text ?? '').matchAll(/^(\d+) (.+)$/gm);
+  const open = new Set(Array.from(lines).flatMap(([, mode, name]) => (getAudience(mode) === 'everyone' ? name : [])));
+  return files.map((file) => mask(file, redact, open.has(file.name) ? 'everyone' : 'restricted'));
+}
+
 /**
- * Redacts files. The host is asked who may read a file only if that changes what is shown of it.
+ * Asks the host who may read the files, and redacts them.
  *
  * @param wrappers - What the files were read through, such as `sudo -n` or `docker exec db`.
  */
 export async function maskFiles(files: readonly RawText[], wrappers: string, reader: Reader): Promise<MaskedText[]> {
-  const versions = files.map((file) => {
-    const redact = memoize(reader.redact, 2);
-    return { strict: mask(file, redact), open: mask(file, redact, 'everyone') };
-  });
-  const names = versions.flatMap(({ strict, open }) => (strict.text.equals(open.text) ? [] : strict.name));
-  const modes = await readModes(names, wrappers, reader);
-  return versions.map(({ strict, open }) => (getAudience(modes.get(open.name)) === 'everyone' ? open : strict));
-}
-
-async function readModes(names: readonly string[], wrappers: string, { fetch }: Reader) {
-  if (names.length === 0) return new Map<string, string>();
-  const batches = toBatches(names).map((batch) => `"$@" stat -L -c '%a %n' -- ${batch}`);
-  const command = capture('whole', `medic_modes ${wrappers}`, LIMITS.pickableBytes);
-  const fetched = await fetch(command, `medic_modes() {\n${batches.join('\n')}\n}`);
-  const lines = fetched.ok ? String(fetched.value[0]?.text).matchAll(/^(\d+) (.+)$/gm) : [];
-  return new Map(Array.from(lines, ([, mode = '', name = '']) => [name, mode]));
+  const names = files.flatMap(({ name, text }) => (text?.length && dependsOnAudience(name) ? name : []));
+  if (names.length === 0) return maskByModes(files, undefined, reader.redact);
+  const batches = toBatches(names).map((batch) => `"$@" ${PRINT_MODES} ${batch}`);
+  const command = capture('modes', `medic_modes ${wrappers}`, LIMITS.pickableBytes);
+  const fetched = await reader.fetch(command, `medic_modes() {\n${batches.join('\n')}\n}`);
+  return maskByModes(files, fetched.ok ? fetched.value[0] : undefined, reader.redact);
 }
 
 /** Redacts a capture. A secret file, which a glob or a link can reach, is withheld altogether. */
@@ -65,7 +63,26 @@ export function mask(
   const isChanged = after !== before;
   // Unchanged text keeps its bytes, because it may not be UTF-8.
   const kept = text === null || isChanged ? Buffer.from(after) : text;
-  return { name, text: kept, errors: limitErrors(redact(errors)), code, isChanged, isLarge: text === null };
+  return {
+    name,
+    text: kept,
+    errors: limitErrors(redact(errors)),
+    code,
+    isChanged,
+    isLarge: text === null,
+    ...(isChanged && { original: before }),
+  };
+}
+
+/** Marks the hidden lines of the second of two files that the first does not have, so that `diff` shows them. */
+export function markChangedLines(first: MaskedText, second: MaskedText): MaskedText {
+  const [shown, original] = [String(second.text).split('\n'), second.original?.split('\n')];
+  if (shown.length !== original?.length) return second;
+  const [known, alike] = [first.original ?? first.text, first.text].map((text) => new Set(String(text).split('\n')));
+  const lines = shown.map((line, at) =>
+    alike?.has(line) && !known?.has(original[at] ?? '') ? line.replace(/(?=\r?$)/, '  (changed)') : line,
+  );
+  return { ...second, text: Buffer.from(lines.join('\n')) };
 }
 
 function limitErrors(errors: string): string {

@@ -49,8 +49,12 @@ export function buildSourceCommand(source: Exclude<Source, { kind: 'search' | 'c
     return `if ${capture('whole', source.command, limit)}; then ${pickFromText}; else ${pick}; fi`;
   }
   const printer = source.kind === 'files' ? source.printer : 'cat';
-  return `${captureFiles(printer, source.operands, limit)}; ${pick}`;
+  const wrappers = source.kind === 'files' ? source.wrappers : '';
+  const modes = capture('modes', `${wrappers} ${PRINT_MODES} ${source.operands} < /dev/null 2> /dev/null`, limit);
+  return `${captureFiles(printer, source.operands, limit)}; ${modes}; ${pick}`;
 }
+
+export const PRINT_MODES = "stat -L -c '%a %n' --";
 
 export const capture = (role: Capture['role'], command: string, limitBytes: number): string =>
   `text=$({ ${command}; } | take ${limitBytes}; exit $PIPESTATUS); record ${role} ${limitBytes}`;
@@ -84,8 +88,8 @@ export interface NamedText extends Printed {
 /** One record of the read script. Its `text` is `null` if there was more than the limit. */
 export interface Capture extends Omit<Printed, 'text'> {
   readonly index: number;
-  /** `whole` is a file or a command's output, and `picked` is the output of the source's line selection. */
-  readonly role: 'whole' | 'picked';
+  /** `whole` is a file or a command's output, `picked` that of the source's line selection, and `modes` that of `stat`. */
+  readonly role: 'whole' | 'picked' | 'modes';
   /** The file's name, or empty for a command. */
   readonly name: string;
   readonly text: Buffer | null;
@@ -108,7 +112,7 @@ export function parseCaptures(output: string, mark: string): { captures: Capture
     leftBytes -= bytes.length;
     captures.push({
       index: Number(index),
-      role: role === 'picked' ? role : 'whole',
+      role: role === 'picked' || role === 'modes' ? role : 'whole',
       code: Number(code),
       name,
       text: text === '-' ? null : bytes,

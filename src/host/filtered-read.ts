@@ -14,7 +14,15 @@ import {
   TOO_MANY_FILES,
   TOO_MANY_LINES,
 } from './filtered-read-folders.js';
-import { type MaskedText, mask, maskFiles, type Reader, redactPickedLines } from './filtered-read-masking.js';
+import {
+  type MaskedText,
+  markChangedLines,
+  mask,
+  maskByModes,
+  maskFiles,
+  type Reader,
+  redactPickedLines,
+} from './filtered-read-masking.js';
 import {
   buildFilterBody,
   buildReadScript,
@@ -160,14 +168,19 @@ function printFinishedParts(parts: Parts, captures: readonly Capture[], redact: 
   const sections = parts.map((part, index) => {
     if (part.kind === 'setup' || !part.selection) return '';
     const own = captures.filter((capture) => capture.index === index);
-    const wholes = own.filter(isWhole).map((capture) => mask(capture, redact));
+    const wholes = maskWholes(own, redact);
     const picked = usePickedLines(part, wholes, own, redact);
     return picked && !picked.isLarge ? `$ ${part.selection.command}\n${picked.errors}${picked.text.toString()}` : '';
   });
   return sections.join('');
 }
 
-const isWhole = ({ role }: Capture): boolean => role === 'whole';
+const maskWholes = (captures: readonly Capture[], redact: Redact): readonly MaskedText[] =>
+  maskByModes(
+    captures.filter(({ role }) => role === 'whole'),
+    captures.find(({ role }) => role === 'modes'),
+    redact,
+  );
 
 /** Lines that the host picked from the raw text may be used if redacting it whole changes nothing, or it is too large. */
 function usePickedLines(
@@ -193,7 +206,7 @@ async function replaceSource(
 ): Promise<Result<Replacement>> {
   if (source.kind === 'search') return searchFolders(source, reader);
   if (source.kind === 'comparison') return compareFolders(source, reader);
-  const wholes = await maskFiles(captures.filter(isWhole), source.kind === 'files' ? source.wrappers : '', reader);
+  const wholes = maskWholes(captures, reader.redact);
   const picked = usePickedLines(source, wholes, captures, reader.redact);
   if (picked && source.selection)
     return picked.isLarge
@@ -209,10 +222,16 @@ async function replaceSource(
   if (source.kind === 'files')
     return wholes.length > LIMITS.files
       ? failure(TOO_MANY_FILES)
-      : success({ pos, end, body: buildFilterBody(source, wholes) });
+      : success({ pos, end, body: buildFilterBody(source, markCompared(source.program, wholes)) });
   const [printed = { text: Buffer.alloc(0), errors: '', code: 1 }] = wholes;
   const body = buildReplayBody(printed);
   return success(source.kind === 'redirected' ? { pos, end, body, isFileName: true } : { pos, end, body, printed });
+}
+
+function markCompared(program: string, files: readonly MaskedText[]): readonly MaskedText[] {
+  const [first, second, ...more] = files;
+  const isComparison = /^(diff|cmp)$/.test(program) && more.length === 0;
+  return isComparison && first && second ? [first, markChangedLines(first, second)] : files;
 }
 
 function rewriteLine(line: string, replacements: readonly Replacement[]): Script {

@@ -9,7 +9,7 @@ import { FaultSnapshots } from '../drift/recovery/watch.js';
 import { watchNodeChanges } from '../drift/seen/watch.js';
 import { ServiceNodes, type ServiceNodesDeps } from '../drift/service-nodes.js';
 import { type KeeperDeps, listFailingTargets, SnapshotKeeper } from '../drift/snapshot/keeper.js';
-import { openKeyedHash } from '../drift/snapshot/keyed-hash.js';
+import { borrowKeyedHash, openKeyedHash } from '../drift/snapshot/keyed-hash.js';
 import { NodeSecrets } from '../drift/snapshot/node-secrets.js';
 import { type BaselineStore, openBaselineStore } from '../drift/snapshot/store.js';
 import type { ObjectStore } from '../evidence/object-store.js';
@@ -30,6 +30,7 @@ export interface DriftDeps
     Pick<OpenDeps, 'logSeen' | 'isAlertOpen'>,
     Pick<RestartWatchDeps, 'memory' | 'onWarnings'> {
   readonly objects: ObjectStore;
+  readonly isOnDemand?: boolean;
   readonly pacer?: Pacer;
   readonly areTicketsLate?: () => boolean;
   /** Keeps which nodes Medic has seen restart. */
@@ -67,7 +68,8 @@ export function openDrift(open: OpenSubject, deps: DriftDeps): OpenSubject {
   const nodeSecrets = new NodeSecrets();
   const onSecrets = nodeSecrets.remember.bind(nodeSecrets);
   const settleMs = SETTLE_SAMPLES * watch.sampleMs;
-  const getHash = () => openKeyedHash(deps.objects);
+  const getHash =
+    deps.isOnDemand || deps.observeNodes ? borrowKeyedHash(deps.objects) : () => openKeyedHash(deps.objects);
   const findIndex = sight?.findIndex;
   const onReading =
     logSeen && interval !== 'off' ? watchNodeChanges(subject.name, { ...deps, hosts, findIndex, logSeen }) : undefined;

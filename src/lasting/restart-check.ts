@@ -57,7 +57,7 @@ export async function inspectStartFiles(
   if (!isUsable(node, collection) || !host) return null;
   const { snapshot, clock } = collection;
   const baseline = await deps.store.read(node);
-  const healthy = baseline && alignMasks(baseline.latest, snapshot);
+  const healthy = baseline && alignMasks(baseline.latest, snapshot, collection.hash);
   const changed = listChangedFiles(snapshot, healthy);
   const index = deps.findIndex?.(node.host);
   const hostChangedAtMs = index?.lastChangeMs ?? 0;

@@ -1,4 +1,5 @@
 import { type Audience, hasSecretShape, maskUnnamedSecrets } from '../domain/text/file-shapes.js';
+import { hideValues } from '../domain/text/hide-values.js';
 import { MASK } from '../domain/text/plain-text.js';
 import { createRedactor } from '../domain/text/redact.js';
 import { maskVariables } from '../domain/text/variables.js';
@@ -13,13 +14,18 @@ export interface FileText {
   readonly text: string;
   /** @default 'unknown' */
   readonly audience?: Audience;
+  /** Set if nobody asked for the file. Even if everyone may read it, bare passwords and generated values are then masked. */
+  readonly isUnasked?: boolean;
 }
 
 export type Redact = (text: string) => string;
 
 /** Logs, the kernel's files and markers hold IDs, which a diagnosis needs and which look like keys. */
 const HOLDS_IDS =
-  /^\/(proc|sys)\/|(^|\/)(pg_)?logs?\/|[._](log|err|out)([.-][\d.-]+)?(\.gz)?$|(^|\/)(machine-id|(host|mail)name|timezone|(git[_-])?(revision|commit)|version|build[_-]id|(node|cluster|instance)[_-]id|uuid|[^/]*\.(pid|sha\d+|md5|allow|deny))$/i;
+  /^\/(proc|sys)\/|(^|\/)(pg_)?logs?\/|[._](log|err|out)([.-][\d.-]+)?(\.gz)?$|(^|\/)((sys|mail)?log|messages|dmesg)([.-][\d.-]+)?$|(^|\/)(machine-id|(host|mail)name|timezone|(git[_-])?(revision|commit)|version|build[_-]id|(node|cluster|instance)[_-]id|uuid|[^/]*\.(pid|sha\d+|md5|allow|deny))$/i;
+
+/** Checks whether who may read a file can change what is shown of it. */
+export const dependsOnAudience = (path: string): boolean => !HOLDS_IDS.test(path) && !hasSecretName(path);
 
 /** An env file with a name of its own, such as a unit's `shop.env`, is mostly settings. */
 const NAMED_ENV_FILE = /(?<=[^/])\.env$/;
@@ -41,16 +47,17 @@ export function getAudience(mode: string | null | undefined): Audience {
  *
  * @returns The text with its secrets masked, or `null` if none of it may be shown.
  */
-export function redactFile(
-  { path, realPath = path, text, audience = 'unknown' }: FileText,
-  redact: Redact,
-): string | null {
+export function redactFile(file: FileText, redact: Redact): string | null {
+  const { path, realPath = path, text, audience = 'unknown', isUnasked } = file;
   if ([path, realPath].some((one) => hasSecretName(one.replace(NAMED_ENV_FILE, '')))) return null;
   if (HOLDS_IDS.test(realPath)) return redact(text);
-  if (hasSecretShape(text, audience)) return null;
-  if (NAMED_ENV_FILE.test(path) || NAMED_ENV_FILE.test(realPath))
-    return maskUnnamedSecrets(maskVariables(redact(text)), 'restricted');
-  return maskUnnamedSecrets(redact(text), audience);
+  const assumed = isUnasked ? 'restricted' : audience;
+  if (hasSecretShape(text, assumed)) return null;
+  const masked =
+    NAMED_ENV_FILE.test(path) || NAMED_ENV_FILE.test(realPath)
+      ? maskUnnamedSecrets(maskVariables(redact(text)), 'restricted')
+      : maskUnnamedSecrets(redact(text), assumed);
+  return audience === 'restricted' ? hideValues(masked) : masked;
 }
 
 /** Lists the lines that {@link redactFile} hides or changes. A patch must apply as it is, so it may have none of them. */

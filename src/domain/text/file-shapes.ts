@@ -38,6 +38,8 @@ const PLAIN_VALUE =
   /^(?:-?\d{1,13}[A-Za-z]{0,3}|v?\d+[.:-][\d.:/TZ+-]+(?:-[a-z]+\.?\d*)?|\.{0,2}\/[a-z\d_./@*-]*|[a-z\d*-]*(?:\.[a-z\d-]+)+(?::\d+)?|[a-z]+:\/\/\S*|[a-z][a-z\d-]*:\d{2,5}|[\da-f:]*::[\da-f:]*|[A-Za-z]+-\d{1,3}|MANIFEST-\d+|true|false|yes|no|on|off|ok|none|enabled|disabled|primary|master|replica|standby|production|staging|localhost|root)$/;
 /** An assignment, an option, a section, or a line of JSON, XML or YAML. */
 const SYNTAX = /^[\w.-]+=(?!=?$)|^[A-Z_]+=$|^-[-a-zXD]|^[[{<].*[\]}>]$|^\W+$|^[a-z_-]+[:;]$/;
+/** A setting that is commented out, such as `#OPTIONS=""`, is no more a password than the setting is. */
+const hasSyntax = (line: string): boolean => SYNTAX.test(line) || SYNTAX.test(line.replace(/^[#;]+/, ''));
 /** Forty digits are nearly always a commit or a node's ID. */
 const isHexKey = (word: string): boolean => /^(?:0x)?[\da-f]{32,}$/i.test(word) && word.length !== 40;
 /** Consul, Nomad and Splunk issue their tokens in this form. */
@@ -50,7 +52,7 @@ const isGeneratedWord = (word: string): boolean =>
 
 function isBareSecret(text: string, audience: Audience): boolean {
   const lines = text.split('\n').flatMap((line) => (/^\s*(?:[#;](?:\s|$)|$)/.test(line) ? [] : line.trim()));
-  if (lines.some((line) => /[\s\0]/.test(line) || SYNTAX.test(line))) return false;
+  if (lines.some((line) => /[\s\0]/.test(line) || hasSyntax(line))) return false;
   const values = lines.filter((line) => !PLAIN_VALUE.test(line) && !PLACEHOLDER.test(line));
   const isShort = lines.length <= MAX_LOGIN_LINES;
   if (audience === 'restricted' && values.some((line) => isShort || isGeneratedWord(line))) return true;

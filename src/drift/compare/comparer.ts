@@ -115,8 +115,13 @@ export class NodeComparer {
       patience: 'full',
       part: 'node',
     } as const;
-    const { records, snapshot } = (await this.#reader.read(target, signal, options)).collection;
-    const current = { snapshot, realPath: records.all('real').get(path) ?? path, text: records.all('text').get(path) };
+    const { records, snapshot, hash } = (await this.#reader.read(target, signal, options)).collection;
+    const current = {
+      snapshot,
+      realPath: records.all('real').get(path) ?? path,
+      text: records.all('text').get(path),
+      hash,
+    };
     const own = planRestoration(path, baseline, current);
     if (own.ok || !remembered || !(this.#deps.isHostOpen?.(target.node.host) || isNearby(snapshot, path))) return own;
     return planIndexedRestoration(remembered, path, baseline, current);

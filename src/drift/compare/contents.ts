@@ -1,6 +1,6 @@
 import type { Difference, Hunk } from '../../domain/drift/comparison.js';
 import { compareByKey } from '../keys/compare-keys.js';
-import { withoutDigest } from '../snapshot/secrets.js';
+import { DIGEST_SEPARATOR, withoutDigest } from '../snapshot/secrets.js';
 import { type FactId, type FactValue, getFact, type Snapshot } from '../snapshot/snapshot.js';
 import type { CompareContext, HealthyValue } from './healthy-value.js';
 import { buildHunks, isInert } from './hunks.js';
@@ -21,7 +21,7 @@ export function compareText(
   path: string,
   value: string | null,
   healthy: HealthyValue,
-  { current, isFailing, unredacted }: CompareContext,
+  { current, isFailing, unredacted, hash }: CompareContext,
 ): Pick<Difference, 'hunks' | 'syntaxError'> {
   const lines = value === null ? null : current.lines[path];
   if (lines === undefined) return {};
@@ -29,7 +29,8 @@ export function compareText(
   if (healthy.value === null) return { hunks: buildHunks(null, lines) };
   const versions = healthy.sources.flatMap((source) => (source.lines[path] ? [source.lines[path]] : []));
   const byKey =
-    lines && compareByKey({ path, healthy: versions, current: lines, unredacted: unredacted?.get(path), isFailing });
+    lines &&
+    compareByKey({ path, healthy: versions, current: lines, unredacted: unredacted?.get(path), hash, isFailing });
   return byKey?.hunks ? byKey : { ...byKey, hunks: compareByLine(versions, lines, healthy.basis) };
 }
 
@@ -40,13 +41,18 @@ function compareByLine(
   lines: readonly string[] | null,
   basis: Difference['basis'],
 ): Difference['hunks'] {
-  const [first, ...others] = versions.map((version) => buildHunks(version, lines));
+  const first = versions[0] && buildHunks(versions[0], lines);
   if (basis === 'snapshot') return first;
+  // A hunk has no digests, so masked lines that differ would look alike.
+  const spellOut = (text: readonly string[]) => text.map((line) => line.replace(DIGEST_SEPARATOR, ' '));
+  const [own = [], ...others] = versions.map((one) =>
+    buildHunks(spellOut(one), lines && spellOut(lines)).map(getHunkKey),
+  );
   // Keep only the hunks that appear in the diff against every peer. Lines on which the peers disagree are
   // node-specific.
   return first?.filter(
-    (hunk) =>
-      others.every((hunks) => hunks.some((other) => getHunkKey(other) === getHunkKey(hunk))) &&
+    (hunk, at) =>
+      others.every((keys) => keys.includes(own[at] ?? '')) &&
       (lines === null || ![...hunk.healthy, ...hunk.current].every(isInert)),
   );
 }

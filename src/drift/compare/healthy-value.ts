@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { Difference, SpaceUser } from '../../domain/drift/comparison.js';
+import type { KeyedHash } from '../snapshot/secrets.js';
 import {
   type FactId,
   type FactValue,
@@ -28,6 +29,8 @@ export interface CompareContext {
   readonly clockOffsetMs: number;
   /** The text of each file as it is on the host. Nothing from it may be stored or shown. */
   readonly unredacted?: ReadonlyMap<string, string>;
+  /** What the digests of masked lines were made with. */
+  readonly hash?: KeyedHash;
 }
 
 export interface HealthyValue extends Pick<Difference, 'basis' | 'wasHealthyWith'> {

@@ -1,6 +1,8 @@
 import { diffArrays } from 'diff';
 import type { TextEdit } from '../../domain/changes/change.js';
 import type { Hunk } from '../../domain/drift/comparison.js';
+import { splitComment } from '../../domain/text/hide-values.js';
+import { MASK } from '../../domain/text/plain-text.js';
 import { isVerbatim, withoutDigest } from '../snapshot/secrets.js';
 
 /** Files that need more line edits than this are treated as replaced entirely. */
@@ -8,6 +10,14 @@ const MAX_EDIT_LENGTH = 1_000;
 const MAX_CONTEXT_LINES = 30;
 
 export const isInert = (line: string): boolean => /^\s*(#(?!!)|;|\/\/|$)/.test(line);
+
+/** Returns a masked line without its comment, or `null` if more than a comment is hidden. */
+export function dropHiddenComment(line: string): string | null {
+  const { code, marker, comment } = splitComment(withoutDigest(line));
+  const isComment = marker.startsWith('#') || isInert(line);
+  if (!isComment || !comment.includes(MASK) || code.includes(MASK) || !isVerbatim(code)) return null;
+  return code.trimEnd() + (comment.endsWith('\r') ? '\r' : '');
+}
 
 /** A range of lines in the current file, and the lines that the healthy version has in their place. */
 interface Run {

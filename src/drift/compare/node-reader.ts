@@ -76,12 +76,12 @@ export class NodeReader {
       collecting,
       findPeers(fact ? Promise.all(reads.values()) : collecting),
     ]);
-    const { snapshot: current, records, report, clock } = collection;
+    const { snapshot: current, records, report, clock, hash } = collection;
     const isHealthy = target.isHealthy(node);
     const moves = [...records.all('moved')].map(
       ([from, path]) => [from, { path, inode: parseStat(records.all('moved-stat').get(path) ?? '').inode }] as const,
     );
-    const align = (stored: Baseline) => mapBaseline(stored, (snapshot) => alignMasks(snapshot, current));
+    const align = (stored: Baseline) => mapBaseline(stored, (snapshot) => alignMasks(snapshot, current, hash));
     const context: CompareContext = {
       current,
       baseline: baseline && align(baseline),
@@ -93,6 +93,7 @@ export class NodeReader {
       spaceUsers: parseSpaceUsers(records, node.runner),
       clockOffsetMs: clock.offsetMs,
       unredacted: records.all('text'),
+      hash,
     };
     const unreadPeers = [...reads.keys()].filter((name) => !peers.has(name));
     return { collection, context, peerNames: [...peers.keys()], unreadPeers };

@@ -1,17 +1,21 @@
 import { createHash } from 'node:crypto';
 import { diffArrays } from 'diff';
 import type { Restoration, RestoredFile } from '../../domain/changes/prepared.js';
+import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { failure, type Result, success } from '../../domain/result.js';
 import { MASK } from '../../domain/text/plain-text.js';
-import { getDigest, isVerbatim, withoutDigest } from '../snapshot/secrets.js';
+import { getDigest, isVerbatim, type KeyedHash, listDigestParts, withoutDigest } from '../snapshot/secrets.js';
 import { getFact, isBelow, type Snapshot } from '../snapshot/snapshot.js';
 import type { Baseline } from '../snapshot/store.js';
+import { dropHiddenComment } from './hunks.js';
 
 export interface CurrentFile {
   readonly snapshot: Snapshot;
   readonly realPath: string;
   /** As it is on the host. Nothing from it may be stored or shown. */
   readonly text: string | undefined;
+  /** What the digests of masked lines were made with. */
+  readonly hash?: KeyedHash;
 }
 
 const LINK = 'symlink to ';
@@ -75,33 +79,50 @@ function restoreText(
   if (text === undefined || !shown || text.includes('\uFFFD'))
     return failure('it is no longer readable text: set it aside in a plan of its own');
   const lines = text === '' ? [] : text.replace(/\n$/, '').split('\n');
-  const wanted = stored.map((line) => (isVerbatim(line) ? line : findMaskedLine(line, lines)));
+  const findMaskedLine = indexLines(lines, current?.hash);
+  const exact = stored.map((line) => (isVerbatim(line) ? line : findMaskedLine(line)));
+  const wanted = stored.map((line, at) => exact[at] ?? dropHiddenComment(line));
   if (!wanted.every((line) => line !== null))
     return failure(
       `line ${wanted.indexOf(null) + 1} has changed, and the snapshot masks part of it: edit the other lines`,
     );
+  const lostComments = exact.filter((line) => line === null).length;
   // A snapshot does not record whether the last line has a line break, but the file's size shows it.
-  const sizeBytes = healthy.inodes[file]?.sizeBytes ?? -1;
-  const ending = ['', '\n'][sizeBytes - Buffer.byteLength(wanted.join('\n'))];
+  const textBytes = Buffer.byteLength(wanted.join('\n'));
+  const sizeBytes = lostComments > 0 ? textBytes + 1 : (healthy.inodes[file]?.sizeBytes ?? -1);
+  const ending = ['', '\n'][sizeBytes - textBytes];
   if (ending === undefined) return failure('the snapshot does not have an exact copy of it');
   if (current && wanted.join('\n') + ending === text) return null;
   const from = current ? `checksum ${createHash('sha256').update(text).digest('hex').slice(0, 16)}` : 'absent';
   return success({
     at: healthy.at,
     file: { from, pieces: listPieces(wanted, lines), sizeBytes, owner, mode },
-    diff: listChanges({ lines, shown }, { lines: wanted, shown: stored }),
+    diff: [
+      ...(lostComments > 0 ? [`without ${formatCountWithNoun(lostComments, 'comment')} that Medic did not store`] : []),
+      ...listChanges(
+        { lines, shown },
+        { lines: wanted, shown: stored.map((line, at) => (exact[at] === null ? (wanted[at] ?? '') : line)) },
+      ),
+    ],
   });
 }
 
 const withoutReturn = (line: string): string => line.replace(/\r$/, '');
 
-/** A secret is never stored, so its line must still be in the file, with either line ending. */
-function findMaskedLine(stored: string, lines: readonly string[]): string | null {
-  const [start = '', ...visible] = withoutDigest(stored).split(MASK);
-  const isSame = (line: string) =>
-    line.startsWith(start) && visible.every((part) => line.includes(part)) && getDigest(line) === getDigest(stored);
-  const [found, ...others] = new Set(lines.map(withoutReturn).flatMap((line) => [line, `${line}\r`].filter(isSame)));
-  return others.length === 0 ? (found ?? null) : null;
+/** A secret is never stored, so its line must still be in the file, with either line ending. Returns a search for it. */
+function indexLines(lines: readonly string[], hash: KeyedHash | undefined): (stored: string) => string | null {
+  const byDigest = new Map<string, string[]>();
+  for (const line of new Set(lines.map(withoutReturn).flatMap((one) => [one, `${one}\r`])))
+    for (const part of listDigestParts(getDigest(line, hash)))
+      byDigest.set(part, [...(byDigest.get(part) ?? []), line]);
+  return (stored) => {
+    const [start = '', ...visible] = withoutDigest(stored).split(MASK);
+    const [part = ''] = listDigestParts(getDigest(stored, hash));
+    const [found, ...others] = (byDigest.get(part) ?? []).filter(
+      (line) => line.startsWith(start) && visible.every((one) => line.includes(one)),
+    );
+    return others.length === 0 ? (found ?? null) : null;
+  };
 }
 
 function listPieces(wanted: readonly string[], lines: readonly string[]): RestoredFile['pieces'] {

@@ -7,7 +7,7 @@ import { buildShellScript } from '../../util/shell-file.js';
 import { describeCertificate, mayRead } from '../snapshot/path-facts.js';
 import type { Records } from '../snapshot/records.js';
 import { takeWithin } from '../snapshot/script/build-script.js';
-import { getDigest, joinLines, redactLines } from '../snapshot/secrets.js';
+import { getDigest, joinLines, type KeyedHash, redactLines } from '../snapshot/secrets.js';
 import { type Content, type FileVersion, getLinkTarget, getStamp, isUnder, LIMITS } from './files.js';
 import { type Login, runIndexScript } from './list-files.js';
 
@@ -39,7 +39,7 @@ export class ContentReader {
   }
 
   /** A file that the host did not get to is left out. */
-  async read(entries: Entries, paths: readonly string[]): Promise<ReadonlyMap<string, Content>> {
+  async read(entries: Entries, paths: readonly string[], hash?: KeyedHash): Promise<ReadonlyMap<string, Content>> {
     const contents = new Map<string, Content>();
     let roomBytes = LIMITS.textBytes;
     for (const { content, sizeBytes } of entries.values()) if (content?.kind === 'text') roomBytes -= sizeBytes;
@@ -59,7 +59,7 @@ export class ContentReader {
     for (const [path, version] of select(entries, opened)) {
       const records = fetched.get(path);
       if (!records) continue;
-      const content = parseContent(records, path, version, [...this.#ownSecrets, ...found]);
+      const content = parseContent(records, path, version, [...this.#ownSecrets, ...found], hash);
       const hasSecrets = Boolean(this.#found.get(path)?.values.length);
       if (!hasSecrets) this.#found.delete(path);
       contents.set(path, { ...content, ...(hasSecrets && { hasSecrets }) });
@@ -123,7 +123,13 @@ const select = (entries: Entries, paths: readonly string[]) =>
     return version ? [[path, version] as const] : [];
   });
 
-function parseContent(records: Records, path: string, version: FileVersion, secrets: readonly string[]): Content {
+function parseContent(
+  records: Records,
+  path: string,
+  version: FileVersion,
+  secrets: readonly string[],
+  hash: KeyedHash | undefined,
+): Content {
   const [text, certificate, program] = ['text', 'certificate', 'program'].map((type) => records.all(type).get(path));
   const described = certificate && describeCertificate(path, certificate, 0).find(([kind]) => kind === 'file')?.[2];
   // The file may hold more than its first certificate. If that is a key, the host has left it out.
@@ -135,7 +141,7 @@ function parseContent(records: Records, path: string, version: FileVersion, secr
   if (program && getAudience(version.mode) === 'everyone' && mayRead(records, path))
     return { kind: 'summary', text: program };
   if (text === undefined) return { kind: program || records.all('secret').has(path) ? 'secret' : 'denied' };
-  // Nobody chose this file, so it is masked like a private one even if every user may read it.
-  const lines = redactLines(text, secrets, { path, realPath: records.all('real').get(path), audience: 'restricted' });
+  const file = { path, realPath: records.all('real').get(path), audience: getAudience(version.mode), isUnasked: true };
+  const lines = redactLines(text, secrets, file, hash);
   return lines ? { kind: 'text', text: joinLines(lines) } : { kind: 'secret' };
 }

@@ -3,6 +3,7 @@ import pLimit from 'p-limit';
 import pTimeout from 'p-timeout';
 import { failure, type Result, success } from '../../domain/result.js';
 import { SCRIPT_SECONDS } from '../snapshot/script/build-script.js';
+import type { KeyedHash } from '../snapshot/secrets.js';
 import { advance, type Restrictions, restrict } from './advance.js';
 import { ContentReader } from './contents.js';
 import type { FileChange } from './differences.js';
@@ -21,6 +22,7 @@ import { type Listing, type Login, listFiles, readDigest } from './list-files.js
 import { logFileChanges, type OpenLog } from './log-changes.js';
 import { listNamedFiles } from './named-files.js';
 import type { IndexStore } from './store.js';
+import { alignTexts } from './stored-texts.js';
 
 export interface HostIndexDeps extends Login, Restrictions {
   readonly store: IndexStore;
@@ -158,6 +160,8 @@ export class HostIndex {
     if (quick?.value === null) return null;
 
     const stored = await store.read();
+    // A command that stores nothing, and has no index to compare with, must not create the key either.
+    const hash = stored || openLog ? await store.getHash?.() : undefined;
     const claims = Object.entries({ ...stored?.claims, ...this.#claims });
     let files: HostFiles = {
       ...(stored ? restrict(stored, this.#deps) : createEmpty(now())),
@@ -172,9 +176,10 @@ export class HostIndex {
         round === 0 && quick?.value && quick.value.atMs >= files.atMs && isDeepStrictEqual(named, outline?.scope.named);
       const listing = isUsable ? quick : await listFiles(this.#deps, { roots, named, above, excluded });
       if (!listing.ok) return listing.why;
-      const whole = listing.value && (await this.#addContents(listing.value, files, isRoutine));
+      const whole = listing.value && (await this.#addContents(listing.value, files, isRoutine, hash));
       if (!whole) return 'the changed files could not be read';
-      const next = advance(files, whole, Math.max(files.atMs, this.#matchedAtMs));
+      const reread = [...whole.entries].filter(([path, { content }]) => content !== files.current[path]?.content);
+      const next = advance(alignTexts(files, new Map(reread), hash), whole, Math.max(files.atMs, this.#matchedAtMs));
       files = restrict(next.files, this.#deps);
       changes.push(...next.changes);
     }
@@ -183,7 +188,12 @@ export class HostIndex {
   }
 
   /** Returns `null` if a file that has changed was not read, because it may be the same as before. */
-  async #addContents(listing: Listing, earlier: HostFiles, readsAll: boolean): Promise<Listing | null> {
+  async #addContents(
+    listing: Listing,
+    earlier: HostFiles,
+    readsAll: boolean,
+    hash: KeyedHash | undefined,
+  ): Promise<Listing | null> {
     const wasCovered = createCoverage(earlier.scope);
     const entries = new Map(listing.entries);
     const [changed, unread]: [string[], string[]] = [[], []];
@@ -193,13 +203,17 @@ export class HostIndex {
       const isSame = getStamp(before) === getStamp(version);
       // The login's rights and the settings can change while the file does not.
       const kind = before?.content?.kind;
+      // An index without a checksum is an earlier release's, which took more files for secret.
       const mayOpenNow =
         readsAll &&
-        (kind === 'denied' || kind === 'over-limit' || (kind === 'withheld' && this.#deps.readAsRoot !== false));
+        ((kind === 'secret' && earlier.digest === '') ||
+          kind === 'denied' ||
+          kind === 'over-limit' ||
+          (kind === 'withheld' && this.#deps.readAsRoot !== false));
       if (isSame && before?.content && !mayOpenNow) entries.set(path, { ...version, content: before.content });
       else (!isSame && (before || wasCovered(path)) ? changed : unread).push(path);
     }
-    const contents = await this.#reader.read(entries, readsAll ? [...changed, ...unread] : changed);
+    const contents = await this.#reader.read(entries, readsAll ? [...changed, ...unread] : changed, hash);
     for (const [path, version] of entries)
       if (contents.has(path)) entries.set(path, { ...version, content: contents.get(path) });
     return changed.every((path) => contents.has(path)) ? { ...listing, entries } : null;

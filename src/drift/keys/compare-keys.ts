@@ -3,7 +3,7 @@ import type { TextEdit } from '../../domain/changes/change.js';
 import type { Difference, FileFormat, Hunk } from '../../domain/drift/comparison.js';
 import { MASK } from '../../domain/text/plain-text.js';
 import { buildHunks, buildSingleEdit, isInert } from '../compare/hunks.js';
-import { joinLines, withoutDigest } from '../snapshot/secrets.js';
+import { joinLines, type KeyedHash, withoutDigest } from '../snapshot/secrets.js';
 import { groupChanges } from './group-changes.js';
 import { identifyChanges, type KeyChange, listKeyChanges, type Version } from './key-changes.js';
 import { hasChangedSecret, markChangedSecrets, replaceMasks, STAND_IN } from './masks.js';
@@ -20,6 +20,8 @@ export interface FileVersions {
   readonly current: readonly string[];
   /** The current text as it is on the host. Nothing from it may be stored or shown. */
   readonly unredacted: string | undefined;
+  /** What the digests of masked lines were made with. It is needed with `unredacted`. */
+  readonly hash?: KeyedHash;
   readonly isFailing: boolean;
 }
 
@@ -49,7 +51,7 @@ export function compareByKey(file: FileVersions): Pick<Difference, 'hunks' | 'sy
   }
   if (!current) return {};
   const [healthy, ...others] = versions.map((version) => {
-    const text = markChangedSecrets(version, current, unredacted.split('\n'));
+    const text = markChangedSecrets(version, current, unredacted.split('\n'), file.hash);
     return text === version.text ? version : { text, root: parseRoot(text, format) ?? version.root };
   });
   const hunks = healthy && listHunks(file, format, healthy, others, current);
@@ -145,7 +147,7 @@ function describeGroup(group: readonly KeyChange[], file: FileVersions, healthy:
   };
   const [first = group[0]?.parents.current.entry] = listSpans('current');
   const line = getLineNumber(current.text, first?.start ?? 0);
-  const comments = listNewComments(listSpans('current').length > 0 ? line : null, newLines, healthy.text);
+  const comments = listNewComments(listSpans('current').length > 0 ? line : null, newLines, oldLines);
   const changesSecret = group.some(
     ({ healthy: old, current: now }) =>
       old?.entry && now && hasChangedSecret(healthy.text.slice(old.entry.start, old.entry.end)),
@@ -167,9 +169,11 @@ const MAX_COMMENTS = 20;
  *
  * @param line - `null` for a deleted setting, to which any new comment may refer.
  */
-function listNewComments(line: number | null, lines: readonly string[], healthyText: string): readonly string[] {
-  const known = new Set(healthyText.split('\n').map((one) => one.trim()));
-  const isOld = (one: string) => one.trim() !== '' && known.has(replaceMasks([one]).trim());
+function listNewComments(line: number | null, lines: readonly string[], healthy: readonly string[]): readonly string[] {
+  // Only its digest tells one hidden comment from another.
+  const identify = (one: string) => (isInert(one) ? one : withoutDigest(one)).trim();
+  const known = new Set(healthy.map(identify));
+  const isOld = (one: string) => one.trim() !== '' && known.has(identify(one));
   const start = line === null ? 0 : lines.slice(0, line - 1).findLastIndex(isOld) + 1;
   const end = line === null ? -1 : lines.findIndex((one, at) => at >= line && isOld(one));
   return lines

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { MASK } from '../../domain/text/plain-text.js';
-import { isRedactionOf, joinLines, withoutDigest } from '../snapshot/secrets.js';
+import { isRedactionOf, joinLines, type KeyedHash, withoutDigest } from '../snapshot/secrets.js';
 import { contains, type Setting } from './setting.js';
 
 /**
@@ -10,6 +10,8 @@ import { contains, type Setting } from './setting.js';
 export const STAND_IN = /73918\d{5}/g;
 const toStandIn = (id: number): string => `73918${String(id).padStart(5, '0')}`;
 const SAME_SECRET = toStandIn(99_999);
+
+const MAX_GUESSES = 50;
 
 export const hasChangedSecret = (text: string): boolean =>
   text.match(STAND_IN)?.some((one) => one !== SAME_SECRET) ?? false;
@@ -32,7 +34,12 @@ export interface MaskedFile {
  *
  * @param unredacted - The current file's lines as they are on the host.
  */
-export function markChangedSecrets(healthy: MaskedFile, current: MaskedFile, unredacted: readonly string[]): string {
+export function markChangedSecrets(
+  healthy: MaskedFile,
+  current: MaskedFile,
+  unredacted: readonly string[],
+  hash?: KeyedHash,
+): string {
   const secrets = new Map<string, { readonly line: string; readonly secret?: string }[]>();
   for (const [at, keys] of listMaskedKeys(current).entries()) {
     const line = current.lines[at] ?? '';
@@ -55,9 +62,12 @@ export function markChangedSecrets(healthy: MaskedFile, current: MaskedFile, unr
     // If an item was added to a list or removed from it, a secret may now belong to any of the list's items.
     const others = keys.length === 1 ? (secrets.get(keys[0] ?? '') ?? []) : [];
     const hasShifted = others.length !== allKeys.filter((key) => key === keys[0]).length;
-    const isSame = [inOrder, ...(hasShifted ? others.map((one) => [one]) : [])].some((guess) => {
+    // A restricted file can have thousands of hidden comments, which are too many to try one by one.
+    if (hasShifted && others.some((one) => one.line === line)) return text.replaceAll(MASK, SAME_SECRET);
+    const guesses = hasShifted ? others.slice(0, MAX_GUESSES).map((one) => [one]) : [];
+    const isSame = [inOrder, ...guesses].some((guess) => {
       const rebuilt = text.split(MASK).reduce((whole, part, index) => whole + guess[index - 1]?.secret + part);
-      return guess.every((one) => one?.line === line) || isRedactionOf(line, rebuilt);
+      return guess.every((one) => one?.line === line) || isRedactionOf(line, rebuilt, hash);
     });
     const id = createHash('sha256').update(line).digest().readUInt16BE();
     return text.replaceAll(MASK, isSame ? SAME_SECRET : toStandIn(id));

@@ -25,11 +25,11 @@ const MIN_BUSY_MS = 10_000;
 /** Lists what differs between the broken and the recovered node, except what a running service changes itself. */
 export function compareReadings(
   broken: Snapshot,
-  { snapshot: healthy, report, hostFiles }: Pick<Collection, 'snapshot' | 'report' | 'hostFiles'>,
+  { snapshot: healthy, report, hostFiles, hash }: Pick<Collection, 'snapshot' | 'report' | 'hostFiles' | 'hash'>,
   { toMs, offsetMs }: Period,
 ): Pick<NodeRecovery, 'differences' | 'notChecked'> {
   const own = listDifferences({
-    current: alignMasks(broken, healthy),
+    current: alignMasks(broken, healthy, hash),
     baseline: { atStart: healthy, latest: healthy },
     peers: [],
     isHealthy: true,

@@ -101,7 +101,7 @@ export class FaultSnapshots implements RecoveryWatch<NodeDescription> {
     ];
     const wasRestarted = restarts.some((one) => one.isOwn && !one.isAutomatic && one.action !== 'reload');
     const { differences, notChecked } = broken
-      ? compareReadings(redactStored(broken.snapshot, this.#deps.hosts.get(node.host)), after, period)
+      ? compareReadings(redactStored(broken.snapshot, this.#deps.hosts.get(node.host), after.hash), after, period)
       : describeUnreadNode(place, 'changes', 'the node was not read during the fault');
     const commands = journal?.commands ?? [];
     const gaps = [

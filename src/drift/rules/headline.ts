@@ -206,6 +206,7 @@ function nameRevert(change: Change, suspect: Suspect, node: string): string {
       const file = getFileName(change.path);
       return isPartial ? `revert ${findSetting(edited) ?? 'the faulty edit'} in ${file}` : `restore ${file}`;
     }
+    case 'restore-file':
     case 'create-file':
     case 'create-directory':
     case 'set-symlink':

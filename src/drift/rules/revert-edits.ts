@@ -1,6 +1,8 @@
 import type { TextEdit } from '../../domain/changes/change.js';
-import type { Hunk } from '../../domain/drift/comparison.js';
+import type { Difference, Hunk } from '../../domain/drift/comparison.js';
+import { asksToKeep } from '../../domain/text/keep-note.js';
 import { MASK } from '../../domain/text/plain-text.js';
+import { dropHiddenComment, isInert } from '../compare/hunks.js';
 import type { RankedDifference } from '../rank/rank.js';
 import { type HunkPart, isHalfOfMove, splitHunk } from '../rank/split-hunk.js';
 
@@ -24,6 +26,23 @@ export function planEdits({
   return lines.some((part) => isHalfOfMove(part, kept))
     ? { whyNot: 'lines were moved within the file, so reverting only some would delete or repeat a setting' }
     : { edits };
+}
+
+/** Checks that the node's own snapshot has the healthy lines, apart from their comments. */
+export const hasAllValues = ({ basis, hunks = [] }: Difference): boolean =>
+  basis === 'snapshot' &&
+  hunks.every(({ healthy }) => healthy.every((line) => !line.includes(MASK) || dropHiddenComment(line) !== null));
+
+/**
+ * An edit has to quote the lines that it replaces, so it cannot undo a change to a hidden one. Restoring the whole file
+ * can, if that undoes no other setting.
+ */
+export function mayRestoreWhole({ difference, lines }: RankedDifference): boolean {
+  const listLines = ({ healthy, current }: Pick<Hunk, 'healthy' | 'current'>) => [...healthy, ...current];
+  const others = listOtherParts(difference.hunks ?? [], lines).flatMap(listLines);
+  // Otherwise a key shares its line with a secret. The layout may have changed too, which a comparison by key leaves out.
+  const isUnderstood = lines.every(({ hunk }) => !hunk.keys || hunk.revert || listLines(hunk).join().includes(MASK));
+  return isUnderstood && hasAllValues(difference) && others.every((line) => isInert(line) && !asksToKeep(line));
 }
 
 export const listOtherParts = (hunks: readonly Hunk[], chosen: readonly HunkPart[]): readonly HunkPart[] =>

@@ -11,7 +11,7 @@ import { planActivation } from './activation.js';
 import { isRouteOf, type Suspect } from './explain.js';
 import { findObjection } from './objections.js';
 import { revertContainer } from './revert-container.js';
-import { planEdits, REDACTED } from './revert-edits.js';
+import { hasAllValues, mayRestoreWhole, planEdits, REDACTED } from './revert-edits.js';
 
 /** One recursive `chown` or `chmod`. `covers` lists the differences that it fixes, which need no steps of their own. */
 interface TreeRevert {
@@ -286,12 +286,14 @@ function revertPath(ranked: RankedDifference, dataDirs: readonly string[]): Reve
   if (kind === 'file' && current !== null) {
     if (!difference.hunks) return NO_TYPED_CHANGE;
     const plan = planEdits(ranked);
-    return 'edits' in plan ? one({ kind: 'edit-file', path, edits: plan.edits }) : plan;
+    if ('edits' in plan) return one({ kind: 'edit-file', path, edits: plan.edits });
+    return mayRestoreWhole(ranked) ? one({ kind: 'restore-file', path }) : plan;
   }
   // If a log file was replaced by something else, such as a directory, just move that away. The process then recreates
   // the log file.
   if (healthy === 'file' && current !== null && path.endsWith('.log')) return one({ kind: 'move', path });
   const restored = restorePath(difference);
+  if (restored === REDACTED && current === null && hasAllValues(difference)) return one({ kind: 'restore-file', path });
   const isInTheWay = current !== null && !(current.startsWith('symlink') && healthy.startsWith('symlink'));
   return 'changes' in restored && isInTheWay ? { changes: [{ kind: 'move', path }, ...restored.changes] } : restored;
 }

@@ -38,7 +38,7 @@ function describeEdit(sighting: Sighting, path: string): SeenChange | null {
 
 /** Returns `null` if the file is the same, apart from comments and layout, or if that is unknown. */
 function describeContent(sighting: Sighting, path: string): string | null {
-  const { before, snapshot, records } = sighting;
+  const { before, snapshot, records, hash } = sighting;
   const [old, now] = [before, snapshot].map((one) => getFact(one, { kind: 'file', name: path }));
   if (now === undefined || old === now) return null;
   const isInEtc = path.startsWith('/etc/');
@@ -53,6 +53,6 @@ function describeContent(sighting: Sighting, path: string): string | null {
   const [earlier, current] = [before.lines[path], snapshot.lines[path]];
   if (!earlier || !current) return 'was replaced';
   const unredacted = records.all('text').get(path);
-  const byKey = compareByKey({ path, healthy: [earlier], current, unredacted, isFailing: false });
+  const byKey = compareByKey({ path, healthy: [earlier], current, unredacted, hash, isFailing: false });
   return describeTextEdit(path, current, { ...byKey, hunks: byKey.hunks ?? buildHunks(earlier, current) });
 }

@@ -5,7 +5,7 @@ import type { Collection } from '../snapshot/collect.js';
 import type { Snapshot } from '../snapshot/snapshot.js';
 
 /** A reading of a node, with the one before it. */
-export interface Sighting extends Pick<Collection, 'snapshot' | 'clock' | 'records' | 'secrets'> {
+export interface Sighting extends Pick<Collection, 'snapshot' | 'clock' | 'records' | 'secrets' | 'hash'> {
   readonly node: NodeDescription;
   readonly before: Snapshot;
   /** Checks whether the host's index logs a path's edits. */

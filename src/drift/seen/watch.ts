@@ -27,12 +27,12 @@ export function watchNodeChanges(subject: string, deps: Deps): NonNullable<Colle
   const queues = new Map<string, LimitFunction>();
 
   async function compare(node: NodeDescription, reading: Collection): Promise<void> {
-    const { snapshot, clock } = reading;
+    const { snapshot, clock, hash } = reading;
     const [accepted, seen] = (await Promise.all([healthy.read(node), lastSeen.read(node)])).map((one) => one?.latest);
     const stored = seen && seen.at >= (accepted?.at ?? '') ? seen : accepted;
     // A reading that began before the stored one ended may show an older state.
     if (!stored || clock.nowMs - clock.offsetMs < Date.parse(stored.at)) return;
-    const before = alignMasks(stored, snapshot);
+    const before = alignMasks(stored, snapshot, hash);
     const isIndexed = (path: string) => deps.findIndex?.(node.host)?.logs(path) === true;
     const changes = await listNodeChanges({ ...reading, node, isIndexed, before }, (paths) =>
       findPackages(hosts.get(node.host), paths),

@@ -39,6 +39,7 @@ function parseSettings(
   further: readonly (readonly [string, string])[],
   { ignored }: RuntimeSettings,
   secrets: readonly string[],
+  hash: KeyedHash | undefined,
 ): readonly Fact[] | null {
   const parsed = status === 200 ? parseJsonOrUndefined(body) : null;
   if (typeof parsed !== 'object' || parsed === null) return null;
@@ -49,7 +50,7 @@ function parseSettings(
     .filter(([name, value]) => !ignored?.test(name) && name.length + value.length <= MAX_VALUE_LENGTH)
     .slice(0, MAX_SETTINGS)
     .concat(further)
-    .map(([name, value]) => ['setting', name, redactValue(name, value, secrets)]);
+    .map(([name, value]) => ['setting', name, redactValue(name, value, secrets, hash)]);
 }
 
 async function readMoreSettings({ more = [] }: RuntimeSettings, deps: CollectDeps, signal?: AbortSignal) {
@@ -74,7 +75,7 @@ export interface CollectDeps {
   readonly onSecrets?: (node: NodeDescription, values: readonly string[]) => void;
   /** Receives every reading of a node's process and files, before its caller does. It must not throw. */
   readonly onReading?: (node: NodeDescription, reading: Collection) => Promise<void>;
-  /** Without it, a container's environment and Compose files are not compared. */
+  /** Keys the digests of hidden text. Without it, a container's environment and Compose files are not compared. */
   readonly getHash?: () => Promise<KeyedHash>;
   /** `false` if the host also runs a service that this one's tickets may not see. */
   readonly isHostOpen?: (host: string) => boolean;
@@ -91,6 +92,8 @@ export interface Collection extends ScriptResult {
   readonly snapshot: Snapshot;
   /** Medic's own secrets, and those in the node's configuration. They must not be stored. */
   readonly secrets: readonly string[];
+  /** What the snapshot's digests were made with. */
+  readonly hash?: KeyedHash;
   readonly report: ManagerReport;
   /** Omitted if the host has no index, or if the reading did not need it. */
   readonly hostFiles?: Result<HostFiles>;
@@ -102,10 +105,11 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   const { readsSettings = true, signal } = options;
   const index = (options.part ?? 'node') === 'node' && !options.kind ? deps.findIndex?.(node.host) : undefined;
   const indexing = index?.read(options.hostFactsAfterMs);
-  const [{ records, clock, failure, needsMoreTime }, response, more] = await Promise.all([
+  const [{ records, clock, failure, needsMoreTime }, response, more, hash] = await Promise.all([
     readNodeAndHost(node, options, deps),
     node.settings && readsSettings ? deps.http(node.settings.call, signal) : null,
     node.settings && readsSettings ? readMoreSettings(node.settings, deps, signal) : [],
+    deps.getHash?.().catch(() => undefined),
   ]);
   const report = parseManagerReport(records);
   const atMs = deps.now();
@@ -114,15 +118,14 @@ export async function collect(node: NodeDescription, options: CollectOptions, de
   const configured = listConfiguredSecrets(node, records, report, nearby);
   if (configured.length > 0 || (failure === null && options.part !== 'network')) deps.onSecrets?.(node, configured);
   const secrets = [...deps.secrets, ...configured];
-  const settings = response && node.settings ? parseSettings(response, more, node.settings, secrets) : [];
+  const settings = response && node.settings ? parseSettings(response, more, node.settings, secrets, hash) : [];
   const notChecked = [
     ...(failure === null ? [] : [{ what: describeWholeHost(node.host), why: failure }]),
     ...listUnread(records, node),
     ...(settings === null ? [{ what: 'runtime settings', why: explainResponse(response) }] : []),
   ];
-  const readings = { records, report, clock, secrets };
-  const hash = node.runner.kind === 'container' ? await deps.getHash?.().catch(() => undefined) : undefined;
-  const whole = buildSnapshot(node, { ...readings, hash }, settings ?? [], options.known?.ports ?? [], atMs);
+  const readings = { records, report, clock, secrets, hash };
+  const whole = buildSnapshot(node, readings, settings ?? [], options.known?.ports ?? [], atMs);
   const snapshot = withholdClosedFiles(
     { ...whole, ...findConfigFolders(node, records, deps) },
     deps.hosts.get(node.host),
@@ -181,20 +184,14 @@ export function describeIdentity({ name, host, runner, addresses }: NodeDescript
 
 function buildSnapshot(
   node: NodeDescription,
-  {
-    records,
-    report,
-    clock,
-    secrets,
-    hash,
-  }: Pick<Collection, 'records' | 'report' | 'clock' | 'secrets'> & { readonly hash?: KeyedHash },
+  { records, report, clock, secrets, hash }: Pick<Collection, 'records' | 'report' | 'clock' | 'secrets' | 'hash'>,
   settings: readonly Fact[],
   knownPorts: readonly number[],
   atMs: number,
 ): Snapshot {
   const { runner, addresses } = node;
   const { inodes, ...metadata } = parseMetadata(records);
-  const contents = parseContents(records, inodes, secrets, clock.nowMs);
+  const contents = parseContents(records, inodes, secrets, clock.nowMs, hash);
   const declaredPorts = addresses.map((address) => Number(parseAddress(address).port)).filter(Boolean);
   const listeners = parseListeners(records, runner, [...declaredPorts, ...knownPorts]);
   const accounts = parseAccounts(records);
@@ -204,7 +201,7 @@ function buildSnapshot(
   const facts: readonly Fact[] = [
     ...metadata.facts,
     ...contents.facts,
-    ...report.properties.map(([name, value]): Fact => ['unit', name, redactValue(name, value, secrets)]),
+    ...report.properties.map(([name, value]): Fact => ['unit', name, redactValue(name, value, secrets, hash)]),
     ...(definition?.facts ?? []),
     ...parseLimits(records),
     ...accounts.facts,

@@ -1,4 +1,5 @@
 import { isPair, isSeq, parseDocument, visit } from 'yaml';
+import { hideValues } from '../../domain/text/hide-values.js';
 import { MASK } from '../../domain/text/plain-text.js';
 import type { Fact } from './host-facts.js';
 import { hideValue, type KeyedHash, mayBeSecret } from './keyed-hash.js';
@@ -12,9 +13,10 @@ export function parseComposeFiles(records: Records, secrets: readonly string[], 
   const lines: Record<string, readonly string[]> = {};
   for (const [path, text] of records.all('compose')) {
     const masked = /\.ya?ml$/.test(path) ? maskCompose(text) : text.replace(/.+/g, maskEnvLine);
+    const isRestricted = RESTRICTED_FILE.test(records.all('compose-modes').get(path) ?? '');
     const original = text.split('\n');
-    const shown = (masked === null ? null : redactLines(masked, secrets))?.map((line, at) =>
-      line === original[at] ? line : hideValue(original[at] ?? '', hash, withoutDigest(line)),
+    const shown = (masked === null ? null : redactLines(isRestricted ? hideValues(masked) : masked, secrets))?.map(
+      (line, at) => (line === original[at] ? line : hideValue(original[at] ?? '', hash, withoutDigest(line))),
     );
     if (shown) lines[path] = shown;
     facts.push(['file', path, shown ? describeLines(shown) : hideValue(text, hash)]);
@@ -25,6 +27,8 @@ export function parseComposeFiles(records: Records, secrets: readonly string[], 
 
 /** Reads the output of `namei -m`, which has the mode of each folder on the way to a file, and of the file. */
 const isOpenPath = (modes: string): boolean => /^ +-.{6}r/m.test(modes) && !/^ +d.{8}[-T]/m.test(modes);
+
+const RESTRICTED_FILE = /^ +-.{6}-/m;
 
 /** Any other line may be part of a value, or a comment with an old one. */
 function maskEnvLine(line: string): string {

@@ -52,7 +52,7 @@ export function parseDefinition(records: Records, secrets: readonly string[], ha
     ...files.facts,
     ['unit', 'ImageName', config.Image],
     ['unit', 'WorkingDir', config.WorkingDir],
-    ['unit', 'Healthcheck', redactValue('Healthcheck', config.Healthcheck?.Test.join(' ') || 'NONE', secrets)],
+    ['unit', 'Healthcheck', redactValue('Healthcheck', config.Healthcheck?.Test.join(' ') || 'NONE', secrets, hash)],
     ['unit', 'Network.*', null],
   ];
   for (const [name, { Aliases, IPAMConfig }] of Object.entries(networks)) {
@@ -66,7 +66,7 @@ export function parseDefinition(records: Records, secrets: readonly string[], ha
       facts.push([
         'unit',
         `Env.${name}`,
-        mayBeSecret(name, value) ? hideValue(value, hash) : redactValue(name, value, secrets),
+        mayBeSecret(name, value) ? hideValue(value, hash) : redactValue(name, value, secrets, hash),
       ]);
     }
   }

@@ -4,19 +4,32 @@ import { redactNamed } from '../../domain/text/redact.js';
 import { blankSettingWords } from '../../domain/text/variables.js';
 import type { ObjectStore } from '../../evidence/object-store.js';
 import { isSecretName } from '../../evidence/own-secrets.js';
-import { DIGEST_SEPARATOR } from './secrets.js';
+import { DIGEST_SEPARATOR, type KeyedHash } from './secrets.js';
 
-/** Shows that a value has changed. Without the key, a guess at the value cannot be tested. */
-export type KeyedHash = (text: string) => string;
+export type { KeyedHash };
 
 const KEY_NAME = 'snapshots/_key';
 
+/** Every reading of a node needs the key, and it never changes. */
+const keys = new WeakMap<ObjectStore, Uint8Array>();
+
 /** All of an instance's processes share one key. Without `objects`, it lasts only as long as the result. */
 export async function openKeyedHash(objects?: ObjectStore): Promise<KeyedHash> {
-  const fresh = randomBytes(32);
-  if (objects && !(await objects.has(KEY_NAME))) await objects.create(KEY_NAME, fresh);
-  const key = (await objects?.read(KEY_NAME)) ?? fresh;
+  const key = (objects && (keys.get(objects) ?? (await readKey(objects)))) ?? randomBytes(32);
   return (text) => createHmac('sha256', key).update(text).digest('hex').slice(0, 16);
+}
+
+/** For a command that stores nothing. If the store has no key yet, it uses one of its own. */
+export function borrowKeyedHash(objects: ObjectStore): () => Promise<KeyedHash> {
+  const own = openKeyedHash();
+  return async () => ((await objects.has(KEY_NAME)) ? openKeyedHash(objects) : own);
+}
+
+async function readKey(objects: ObjectStore): Promise<Uint8Array | null> {
+  if (!(await objects.has(KEY_NAME))) await objects.create(KEY_NAME, randomBytes(32));
+  const key = await objects.read(KEY_NAME);
+  if (key) keys.set(objects, key);
+  return key;
 }
 
 const MAX_PLAIN_CHARS = 200;

@@ -3,7 +3,7 @@ import { instant } from '../../domain/ids.js';
 import { getAudience, hasSecretName } from '../../policy/secret-files.js';
 import type { Fact } from './host-facts.js';
 import type { Records } from './records.js';
-import { redactLines } from './secrets.js';
+import { type KeyedHash, redactLines } from './secrets.js';
 import type { Inode, Snapshot } from './snapshot.js';
 
 const TYPES: Readonly<Record<number, string>> = { 1: 'fifo', 4: 'directory', 8: 'file', 10: 'symlink', 12: 'socket' };
@@ -70,18 +70,21 @@ export const describeSecretFile = ({ sizeBytes, modifiedAtMs }: Inode): string =
   `${SECRET_FILE}, ${sizeBytes} bytes, modified ${instant(modifiedAtMs)}`;
 
 /** Returns the redacted text of files, and descriptions of programs, certificates and secret files. */
-export function parseContents(records: Records, inodes: Snapshot['inodes'], secrets: readonly string[], nowMs: number) {
+export function parseContents(
+  records: Records,
+  inodes: Snapshot['inodes'],
+  secrets: readonly string[],
+  nowMs: number,
+  hash?: KeyedHash,
+) {
   const facts: Fact[] = [];
   const lines: Record<string, readonly string[]> = {};
   const secretFiles = new Set(records.names('secret'));
   for (const [path, text] of records.all('text')) {
     const realPath = records.all('real').get(path) ?? path;
     const stat = records.all('stat').get(realPath);
-    const redacted = redactLines(text, secrets, {
-      path,
-      realPath,
-      audience: getAudience(stat && parseStat(stat).mode),
-    });
+    const audience = getAudience(stat && parseStat(stat).mode);
+    const redacted = redactLines(text, secrets, { path, realPath, audience }, hash);
     if (redacted) {
       lines[path] = redacted;
       facts.push(['file', path, describeLines(redacted)]);

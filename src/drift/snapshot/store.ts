@@ -4,8 +4,9 @@ import type { Instant, Target } from '../../domain/ids.js';
 import type { ObjectStore } from '../../evidence/object-store.js';
 import type { Host } from '../../host/host.js';
 import type { NodeDescription } from '../../subject/members.js';
+import { openKeyedHash } from './keyed-hash.js';
 import { indexFacts, isChangedSinceStart, PATH_KINDS, type Snapshot } from './snapshot.js';
-import { redactStored } from './stored-masks.js';
+import { redactStored, withholdClosedFiles } from './stored-masks.js';
 
 export interface Baseline {
   /** The first snapshot of the latest healthy run. It has the files and permissions that the run started with. */
@@ -70,6 +71,11 @@ export function openBaselineStore(
   const getKey = ({ host, runner }: NodeDescription) => JSON.stringify([FORMAT, host, runner]);
   // Redacting a baseline costs far more than fetching it, and one comparison reads it several times.
   const parsed = new Map<Target, WeakRef<{ key: string; content: Uint8Array; baseline: Baseline }>>();
+  const write: BaselineStore['write'] = (node, baseline) =>
+    objects.write(
+      getName(node),
+      gzipSync(JSON.stringify({ key: getKey(node), hidesValues: true, baseline }), { level: 1 }),
+    );
   return {
     async read(node) {
       const [key, content] = [getKey(node), await objects.read(getName(node))];
@@ -79,15 +85,18 @@ export function openBaselineStore(
       try {
         const stored = JSON.parse(String(gunzipSync(content, { maxOutputLength: MAX_STORED_BYTES })));
         if (stored.key !== key) return null;
-        const baseline = mapBaseline(stored.baseline, (one) => redactStored(one, hosts?.get(node.host)));
+        const hash = await openKeyedHash(objects).catch(() => undefined);
+        const redacted = mapBaseline(stored.baseline, (one) => redactStored(one, undefined, hash));
+        // What a release up to 0.6.0 stored may hold passwords. If it cannot be replaced now, the next read tries again.
+        if (hash && !stored.hidesValues) await write(node, redacted).catch(() => {});
+        const baseline = mapBaseline(redacted, (one) => withholdClosedFiles(one, hosts?.get(node.host)));
         parsed.set(node.name, new WeakRef({ key, content, baseline }));
         return baseline;
       } catch {
         return null;
       }
     },
-    write: (node, baseline) =>
-      objects.write(getName(node), gzipSync(JSON.stringify({ key: getKey(node), baseline }), { level: 1 })),
+    write,
   };
 }
 

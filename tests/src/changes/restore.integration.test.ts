@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { DataOwner } from '../../../src/domain/changes/prepared.js';
 import { planRestoration } from '../../../src/drift/compare/restoration.js';
+import { openKeyedHash } from '../../../src/drift/snapshot/keyed-hash.js';
 import { redactLines } from '../../../src/drift/snapshot/secrets.js';
 import { advanceBaseline } from '../../../src/drift/snapshot/store.js';
 import { createLocalHost } from '../../../src/host/local.js';
@@ -26,9 +27,12 @@ afterAll(() => rmSync(top, { recursive: true, force: true }));
 const newPath = () => join(mkdtempSync(join(top, 'app-')), 'current');
 const read = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : null);
 
+const hash = await openKeyedHash();
+
 function look(path: string) {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   const text = stat?.isFile() ? read(path) : undefined;
+  const audience = path.endsWith('.conf') ? 'restricted' : 'everyone';
   const snapshot = {
     at: '2026-01-01T00:00:00.000Z',
     process: { runId: null },
@@ -38,10 +42,10 @@ function look(path: string) {
       [`owner ${path}`]: `${stat?.uid}:${stat?.gid}`,
       [`mode ${path}`]: stat?.mode.toString(8).slice(-4),
     },
-    lines: text === undefined ? {} : { [path]: redactLines(text, []) },
+    lines: text === undefined ? {} : { [path]: redactLines(text, [], { path, audience }, hash) },
     inodes: stat ? { [path]: { sizeBytes: stat.size } } : {},
   };
-  return { snapshot, realPath: path, text };
+  return { snapshot, realPath: path, text, hash };
 }
 
 /** Takes a healthy snapshot of a service that starts with `path`. */
@@ -115,6 +119,40 @@ describe('restore-file', () => {
     else writeFileSync(path, now);
     const plan = await runner.judge({ kind: 'restore-file', path });
     expect([plan.proposal.steps[0].change.site.addsCode, read(path)]).toEqual([addsCode, now]);
+  });
+
+  const COMMENTS = Array.from({ length: 1_500 }, (_, at) => `# remark ${at} by Alice\n`).join('');
+  const RESTRICTED = `${COMMENTS}signer marmalade\nport 6379\nworkers 4 # for Alice\n`;
+
+  it.each([
+    ['a plain value', RESTRICTED.replace('port 6379', 'port 1'), RESTRICTED],
+    ['a value that is now hidden', RESTRICTED.replace('port 6379', 'port otter'), RESTRICTED],
+    [
+      'a value before a hidden comment',
+      RESTRICTED.replace('workers 4', 'workers 0'),
+      RESTRICTED.replace('4 # for Alice', '4'),
+    ],
+  ])('restores %s in a restricted file, and writes no mask', async (_, broken, restored) => {
+    const path = `${newPath()}.conf`;
+    writeFileSync(path, RESTRICTED, { mode: 0o600 });
+    const runner = watch(path);
+    writeFileSync(path, broken);
+    const plan = await runner.apply({ kind: 'restore-file', path });
+    expect(read(path)).toBe(restored);
+    expect(JSON.stringify(plan)).not.toMatch(/marmalade|otter|Alice/);
+  });
+
+  it('refuses to restore or to type a hidden value', async () => {
+    const path = `${newPath()}.conf`;
+    writeFileSync(path, 'signer marmalade\nport 1\n', { mode: 0o600 });
+    const runner = watch(path);
+    writeFileSync(path, 'port 1\n');
+    for (const change of [
+      { kind: 'restore-file', path },
+      { kind: 'edit-file', path, edits: [{ old: '', new: 'signer [redacted]' }] },
+    ])
+      expect((await runner.judge(change)).ruling.code).toBe('MEDIC_POLICY_PRECONDITION');
+    expect(read(path)).toBe('port 1\n');
   });
 
   it('refuses if a secret has changed', async () => {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import {
   chmodSync,
   mkdirSync,
@@ -12,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { rootCertificates } from 'node:tls';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { buildFilesCall } from '../../../src/domain/drift/comparison.js';
 import { LIMITS } from '../../../src/drift/host-index/files.js';
@@ -440,4 +441,84 @@ describe("a node's comparison", () => {
     expect(JSON.stringify(answers)).not.toContain('smtp A');
     expect(answers).toMatchObject([{ node: 'app' }, { status: null }, { ok: false }]);
   }, 120_000);
+});
+
+describe('a restricted file', () => {
+  const write = (password: string, port = 389) => `port = ${port}\nsigner = ${password}\n`;
+
+  function createRestricted(password = 'marmalade') {
+    const host = createHost({ 'etc/ldap.conf': write(password) });
+    chmodSync(host.at('etc/ldap.conf'), 0o600);
+    return host;
+  }
+
+  it('shows that a password has changed, and stores neither', async () => {
+    const host = createRestricted();
+    const index = await host.start();
+    host.write('etc/ldap.conf', write('otter', 636));
+
+    const { changes } = await host.report(index);
+    expect(changes[0].lines).toEqual([
+      '- port = 389',
+      '- signer = [redacted]',
+      '+ port = 636',
+      '+ signer = [redacted]',
+    ]);
+    expect(host.readStored()).not.toMatch(/marmalade|otter/);
+  });
+
+  it('has digests that differ from those of another instance', async () => {
+    const hosts = [createRestricted(), createRestricted()];
+    for (const host of hosts) await host.start();
+
+    const [first, second] = hosts.map(
+      (host) => /redacted\]\\u0000(\w+)\/(\w+)/.exec(host.readStored())?.slice(1) ?? [],
+    );
+    expect(new Set([...first, ...second]).size).toBe(4);
+  });
+
+  it('has the same text after a change of its mode, also for the next worker', async () => {
+    const host = createRestricted();
+    await host.start();
+    for (const mode of [0o644, 0o600]) {
+      chmodSync(host.at('etc/ldap.conf'), mode);
+      await host.start();
+      const { changes } = await host.report(await host.start());
+      expect(changes.flatMap(({ lines }) => lines)).toEqual([]);
+    }
+    expect(host.readStored()).not.toContain('marmalade');
+  });
+
+  it('is filtered in the index of 0.6.0, which keeps its history', async () => {
+    const host = createRestricted('otter');
+    host.write('etc/defaults', '#OPTIONS=""\n');
+    await host.start();
+    const text = `${write('marmalade', 636)}password = ${PASSWORD}\n`;
+    host.write('etc/ldap.conf', text);
+    await host.start();
+    const { files } = JSON.parse(host.readStored());
+    const digest = createHash('sha256').update(`password = ${PASSWORD}`).digest('hex').slice(0, 4);
+    files.current[host.at('etc/ldap.conf')].content.text = text.replace(PASSWORD, `[redacted]\0${digest}`);
+    files.past[host.at('etc/ldap.conf')][0].version.content.text = write('otter');
+    files.current[host.at('etc/defaults')].content = { kind: 'secret' };
+    writeFileSync(host.stored, gzipSync(JSON.stringify({ format: 1, files })));
+
+    const index = await host.start();
+    expect(host.readStored()).not.toMatch(new RegExp(`marmalade|otter|u0000${digest}\\\\n`));
+    expect(host.readStored()).toContain('#OPTIONS');
+    host.write('etc/ldap.conf', text.replace('636', '637'));
+    expect((await host.report(index)).changes.map(({ lines }) => lines.slice(0, 2))).toEqual([
+      ['- port = 636', '+ port = 637'],
+      ['- port = 389', '- signer = [redacted]'],
+    ]);
+  });
+});
+
+it('leaves out the paths that braces, brackets and `**` stand for', async () => {
+  const names = ['a/x', 'b', 'c', 'app/1.conf', 'app/4.conf', 'app/[1-3].conf', 'own.conf', 'app/deep/own.conf'];
+  const host = createHost(Object.fromEntries(names.map((name) => [`etc/${name}`, 'a = 1\n'])));
+  const excluded = ['etc/{a,b}', 'etc/app/[1-3].conf', 'etc/**/own.conf'].map(host.at);
+  const { current } = await host.read(await host.start({ excluded }));
+
+  expect(names.filter((name) => current[host.at(`etc/${name}`)])).toEqual(['c', 'app/4.conf']);
 });

@@ -311,3 +311,32 @@ describe('a file that holds one bare value', () => {
     expect((await query(command.replace('NAME', 'colour'), from)).output).toContain('green');
   });
 });
+
+describe('a restricted file', () => {
+  const dir = join(root, 'restricted');
+  beforeAll(() => {
+    for (const [name, password] of Object.entries({ old: 'marmalade', new: 'otter pond' })) {
+      mkdirSync(join(dir, name), { recursive: true });
+      writeFileSync(join(dir, name, 'ldap.conf'), `port = 389\nsigner = ${password}\n`, { mode: 0o640 });
+    }
+    writeFileSync(join(dir, 'open.conf'), 'greeting = marmalade\n');
+  });
+  const read = async (command: string) => (await query(command.replaceAll('TOP', dir))).output;
+
+  it.each(['cat TOP/old/ldap.conf', 'head -n 2 TOP/old/ldap.conf', 'grep -rh = TOP/old', 'cd TOP/old; cat ldap.conf'])(
+    'shows only its harmless values to `%s`',
+    async (command) => expect(await read(command)).toBe('port = 389\nsigner = [redacted]\n'),
+  );
+
+  it('cannot be searched for a guess, unlike a file that everyone may read', async () => {
+    expect(await read('grep -rh marmalade TOP')).toBe('greeting = marmalade\n');
+    expect(await read('cd TOP && cat open.conf')).toBe('greeting = marmalade\n');
+  });
+
+  it('shows `diff` that a hidden value differs', async () => {
+    expect(await read('diff TOP/old/ldap.conf TOP/new/ldap.conf')).toBe(
+      '2c2\n< signer = [redacted]\n---\n> signer = [redacted]  (changed)\n',
+    );
+    expect(await read('diff TOP/old/ldap.conf TOP/old/ldap.conf')).toBe('');
+  });
+});

@@ -102,7 +102,7 @@ describe('the rule for secret files', () => {
 
   it('masks the passwords in a restricted list of logins', () => {
     expect(show('/etc/postfix/relays', `# Relays\n[mail.example.test]:587 relay:${WORD}`, 'restricted')).toBe(
-      '# Relays\n[mail.example.test]:587 relay:[redacted]\n',
+      '# [redacted]\n[mail.example.test]:587 relay:[redacted]\n',
     );
   });
 
@@ -151,9 +151,35 @@ describe('the rule for secret files', () => {
     ['/etc/nagios/resource.cfg', '$USER1$=/usr/lib/nagios/plugins\ncommand_line $USER1$/check_ping -w 1'],
     ['db/migrations/7.sql', "INSERT INTO plans (id, name) VALUES (1, 'basic');"],
     ['app/users.py', 'run("INSERT INTO users (name, password) VALUES ($1, $2)")'],
-  ])('shows all of %s, whoever can read it', (path, text) => {
-    expect(AUDIENCES.map((audience) => show(path, text, audience))).toEqual(AUDIENCES.map(() => `${text}\n`));
+  ])('shows all of %s unless it is restricted, and never withholds it', (path, text) => {
+    expect([show(path, text, 'everyone'), show(path, text, 'unknown')]).toEqual([`${text}\n`, `${text}\n`]);
+    expect(show(path, text, 'restricted')?.split('\n')).toHaveLength(text.split('\n').length + 1);
   });
+
+  it('hides a chosen password without a telling name only if the mode keeps others out', () => {
+    const text = `port = 389\nbind_with = ${WORD}`;
+    expect(AUDIENCES.map((audience) => show('/etc/app/ldap.conf', text, audience))).toEqual([
+      `${text}\n`,
+      'port = 389\nbind_with = [redacted]\n',
+      `${text}\n`,
+    ]);
+  });
+
+  it.each(['/var/log/app/app.log', 'syslog.1', '/proc/1/status', '/run/app.pid'])(
+    'shows the restricted %s as it is',
+    (path) => {
+      expect(show(path, 'worker 48213 lost its lease', 'restricted')).toBe('worker 48213 lost its lease\n');
+    },
+  );
+
+  it.each(['#OPTIONS=""', '# Core dumps\n#ALLOW_COREDUMPS=1', ';daemon=yes', '##START=no\n#DAEMON_CONF=""'])(
+    'does not take the commented-out setting %j for a bare password',
+    (text) => {
+      const file = { path: '/etc/default/app', text, audience: 'everyone', isUnasked: true } as const;
+      expect(redactFile(file, String)).toBe(text);
+      expect(redactFile({ ...file, text: `#${WORD}` }, String)).toBeNull();
+    },
+  );
 
   it('lists the lines that a patch must not show', () => {
     const text = `db:5432:*:app:${WORD}\n\nport = 1\n`;

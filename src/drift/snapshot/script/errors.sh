@@ -126,4 +126,5 @@ read_note() {
     return
   }
   emit note "$1" "$text"
+  emit note-mode "$1" "$(stat -L -c %a -- "$1")"
 }
