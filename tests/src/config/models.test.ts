@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadModels } from '../../../src/config/models.js';
@@ -41,6 +42,13 @@ describe('the models file', () => {
       expect(await loadModels(BUNDLED, { modelsFile })).toMatchObject({ idleTimeoutMs }),
     ),
   );
+
+  it("accepts the manual's example of `idleTimeout`", async () => {
+    const manual = readFileSync(join(packageRoot(), 'docs', 'claude.md'), 'utf8');
+    const [, text = ''] = /^```yaml claude\/models\.yaml\n(.*?)^```/ms.exec(manual) ?? [];
+    const loaded = await withFile('models.yaml', text, (modelsFile) => loadModels(BUNDLED, { modelsFile }));
+    expect(loaded.idleTimeoutMs).toBe(120_000);
+  });
 
   it('defines the reasoning effort and the prices for long-context calls', () =>
     withFile(
