@@ -10,6 +10,7 @@ import type {
   Onboarding,
   SubjectDraft,
 } from '../../src/subject/onboarding.js';
+import { listEndpoints } from './onboarding/endpoints.js';
 import { examineRedis } from './onboarding/examine.js';
 import { describeDeployment, observeRedisOnce } from './onboarding/observe-once.js';
 import { readAccess } from './open/access.js';
@@ -18,11 +19,11 @@ import { getLastInfo } from './state/lookup.js';
 import type { RedisState } from './state.js';
 
 /** `given` holds the settings from the command line, which are known to work. */
-function draftRedisConfig(state: RedisState, given: FlagSettings): SubjectDraft {
+function draftRedisConfig(state: RedisState, given: FlagSettings, addresses: readonly string[]): SubjectDraft {
   const { servers, sentinels } = state;
   const { endpoints, password, ...rest } = given;
-  // Add the Sentinels to the endpoints. Medic must query them to know that it should wait for an automatic failover.
-  const all = [...new Set([...endpoints, ...sentinels.map(({ address }) => `redis://${address}`)])];
+  const scheme = endpoints.some((one) => one.startsWith('rediss:')) ? 'rediss' : 'redis';
+  const all = addresses.map((address) => `${scheme}://${address}`);
   return {
     from: `the Redis at ${all[0]}`,
     lines: [
@@ -74,9 +75,11 @@ export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
   },
   async draftConfig(flags, deps) {
     const given = buildSettingsFromFlags(flags, deps.env);
-    const met = await observeRedisOnce({ redis: REDIS_SETTINGS.redis.parse(given), hosts: [] }, deps);
+    const redis = REDIS_SETTINGS.redis.parse(given);
+    const met = await observeRedisOnce({ redis, hosts: [] }, deps);
     if (!met.known) throw new MedicError('MEDIC_SERVICE_UNREADABLE', met.reason);
-    return draftRedisConfig(met.value, given);
+    const addresses = await listEndpoints(redis.endpoints, met.value, await readAccess(redis, deps.env));
+    return draftRedisConfig(met.value, given, addresses);
   },
   checkCredentials: async ({ redis }, { env }) => void (await readAccess(redis, env)),
   diagnose: examineRedis,

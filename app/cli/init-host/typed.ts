@@ -3,6 +3,7 @@ import { createNamer, formatSettings, toShortName } from '../../../src/config/re
 import { MedicError } from '../../../src/domain/errors.js';
 import { formatAddress } from '../../../src/subject/address.js';
 import type { SubjectDraft } from '../../../src/subject/onboarding.js';
+import { groupBy } from '../../../src/util/group-by.js';
 import type { TypedProgram } from '../../../subjects/shared/host-programs.js';
 import { getConnectionDeps, loadOnboarding } from '../discovery-options.js';
 import type { Screen } from '../screen.js';
@@ -21,14 +22,31 @@ interface Discovered {
   readonly units: ProbedUnit[];
 }
 
-/** Asks the programs about their service. Units that report the same members belong to the same service. */
+const listMembers = ({ sketch, units }: Discovered): string[] =>
+  sketch.hosts.flatMap(({ address, services = [] }) =>
+    services.map((one) => `${units[0]?.host.entry.environment} ${address} ${one}`),
+  );
+
+function includesMembers(whole: Discovered, part: Discovered): boolean {
+  const members = new Set(listMembers(whole));
+  return listMembers(part).every((member) => members.has(member));
+}
+
+/** A program may report only a part of its service. For example, a server may not know what monitors it. */
+function mergeDiscovered(all: readonly Discovered[]): Discovered[] {
+  const largestFirst = all.toSorted((a, b) => listMembers(b).length - listMembers(a).length);
+  const byWhole = groupBy(all, (part) => largestFirst.find((whole) => includesMembers(whole, part)) ?? part);
+  return [...byWhole].map(([{ sketch }, parts]) => ({ sketch, units: parts.flatMap(({ units }) => units) }));
+}
+
+/** Asks the programs about their service. */
 export async function discoverTyped(
   all: readonly ProbedUnit[],
   known: TypedProgram,
   screen: Screen,
 ): Promise<HostService[]> {
   const { type, flag, program, members } = known;
-  const found = new Map<string, Discovered>();
+  const reports: Discovered[] = [];
   const own = all.filter((one) => program.test(one.program) || members?.test(one.program));
   const hosts = [...new Set(own.map(({ host }) => host))];
   const groups = hosts.flatMap((host) =>
@@ -47,23 +65,19 @@ export async function discoverTyped(
       screen.err(`${units[0]?.unit}: drafted as a plain service, because \`--${flag}\` failed: ${sketch.message}`);
       continue;
     }
-    const key =
-      units[0]?.host.entry.environment +
-      String(sketch.hosts.flatMap(({ address, services = [] }) => services.map((one) => `${address} ${one}`)).sort());
-    found.set(key, { sketch, units: [...(found.get(key)?.units ?? []), ...units] });
+    reports.push({ sketch, units: [...units] });
   }
+  const found = mergeDiscovered(reports);
   const asked = new Set(groups.flat());
   for (const one of own.filter((unit) => !asked.has(unit))) {
-    const [cluster, another] = [...found.values()].filter(({ sketch }) =>
-      sketch.hosts.some(({ address }) => isAt(one, address)),
-    );
+    const [cluster, another] = found.filter(({ sketch }) => sketch.hosts.some(({ address }) => isAt(one, address)));
     if (cluster && !another && members?.test(one.program)) cluster.units.push(one);
     else
       screen.err(
         `${one.unit}: drafted as a plain service. For \`type: ${type}\`, pass a reachable address with --${flag}`,
       );
   }
-  return [...found.values()].map((one) => draftTyped(one, type));
+  return found.map((one) => draftTyped(one, type));
 }
 
 /** A service may know a host by another address than the one that was given. */
