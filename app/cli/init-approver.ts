@@ -5,10 +5,12 @@ import { toShortName } from '../../src/config/render-config.js';
 import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
 import { APPROVABLE, type Authority } from '../../src/policy/authority.js';
 import { getLoginName } from './author.js';
-import { formatCliCommand, type InstanceLocation } from './format-command.js';
+import { formatCliCommand } from './format-command.js';
 import { identityPath } from './identity.js';
 
 const ROLE = 'approver';
+const ALONE_NOTE =
+  'The role has `alone: true`, so one key can approve a step that cannot be rolled back or adds code. See docs/team.md#approve-alone.';
 
 export interface ApproverDraft {
   /** The top-level settings to write. */
@@ -16,29 +18,27 @@ export interface ApproverDraft {
   readonly notes: readonly string[];
 }
 
-/** Makes the caller an approver of every kind of plan, unless the file already says who may approve. */
+/**
+ * Makes the caller an approver of every kind of plan, unless the file already says who may approve. As the only
+ * approver, they may approve alone, because a plan that cannot be rolled back would otherwise wait for no one.
+ */
 export async function draftApprover(
   { people, roles, anonymous }: Authority,
   identityFile: string | undefined,
-  location: InstanceLocation,
 ): Promise<ApproverDraft> {
   if (people.length > 0 || Object.keys(roles).length > 0 || anonymous) return { settings: {}, notes: [] };
-  const role = { roles: { [ROLE]: { approve: APPROVABLE, services: ['all'] } } };
+  const role = { roles: { [ROLE]: { approve: APPROVABLE, services: ['all'], alone: true } } };
   const path = identityPath(identityFile);
   const found = await findOrCreateIdentity(path).catch(keepError);
-  if (found instanceof MedicError) {
-    const create = formatCliCommand('auth create-identity', location);
-    const advice = `No one can approve repairs yet. Run \`${create}\`, and add the line that it prints under \`people\`.`;
-    return { settings: role, notes: [`warning: ${formatErrorLine(found)}`, advice] };
-  }
+  if (found instanceof MedicError) return { settings: role, notes: [`warning: ${formatErrorLine(found)}`, ALONE_NOTE] };
   const { name, publicKey: key } = found.identity;
   return {
     settings: { people: [{ name, key, roles: [ROLE] }], ...role },
     notes: [
       `Approver: ${name}, with ${found.isNew ? 'a new key' : 'the key'} in ${path}. Do not share that file.`,
-      'A plan needs a second person if a step cannot be rolled back or adds code, or if Medic cannot verify that it is safe.',
-      `To add one, have them run \`${formatCliCommand('auth create-identity', {})}\`, and put the line that it prints under \`people\`.`,
-      'If one person is on call, see docs/team.md#approve-alone.',
+      ALONE_NOTE,
+      'A plan that Medic cannot verify as safe still needs a second person.',
+      `To add one, have them run \`${formatCliCommand('auth create-identity', {})}\`, put the line that it prints under \`people\`, and remove \`alone\`.`,
     ],
   };
 }

@@ -19,6 +19,7 @@ import {
   parseDiscoveryTarget,
   requireDiscoveryTarget,
 } from './discovery-options.js';
+import { approvalFindings } from './doctor/approvals.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand, type InstanceLocation } from './format-command.js';
 import { draftApprover } from './init-approver.js';
@@ -108,7 +109,7 @@ async function initFromSource(options: Options, screen: Screen): Promise<number>
     options.append && !draft.subjects[0]?.sketch.tools ? await loadMedicConfig(resolve(options.out)) : null;
   const rules = config?.pollsAlerts ? await (await import('./init-prometheus.js')).describeRules(config) : [];
   for (const line of [...rules, ...notes]) screen.err(line);
-  printNextSteps(options.out, screen, draft.needsAccess);
+  await printNextSteps(options.out, screen, draft.needsAccess);
   return EXIT.ok;
 }
 
@@ -133,8 +134,8 @@ async function initFromPrometheus(address: string, options: Options, screen: Scr
   }
   await reportAlerts(alerts, options, screen);
   for (const line of notes) screen.err(line);
-  if (draft) printNextSteps(out, screen, draft.needsAccess);
-  else printNextSteps(out, screen, options.access !== undefined, ['investigate', 'up']);
+  if (draft) await printNextSteps(out, screen, draft.needsAccess);
+  else await printNextSteps(out, screen, options.access !== undefined, ['investigate', 'up']);
   return EXIT.ok;
 }
 
@@ -152,8 +153,7 @@ async function draftBesideAlerts(options: Options, screen: Screen) {
 async function writeServices(draft: ConfigDraft, options: Options, screen: Screen): Promise<readonly string[]> {
   const { out, access, identity } = options;
   const approver =
-    getAutonomy(access) &&
-    (await draftApprover((await loadMedicConfig(resolve(out))).authority, identity, locate(out)));
+    getAutonomy(access) && (await draftApprover((await loadMedicConfig(resolve(out))).authority, identity));
   await writeDraft(renderMedicConfig({ ...draft, settings: { ...draft.settings, ...approver?.settings } }), options);
   screen.out(out);
   for (const { name, sketch, autonomy = 'observe' } of draft.subjects) {
@@ -191,7 +191,7 @@ async function initFromTemplate(template: string, options: Options, screen: Scre
   screen.out(out);
   screen.err(`Change the addresses in ${out} to those of your hosts. Every repair waits for approval (autonomy: ask).`);
   screen.err('`access: repair` gives Medic root on those hosts. For less, write `read` or `restart`.');
-  printNextSteps(out, screen, true);
+  await printNextSteps(out, screen, true);
   return EXIT.ok;
 }
 
@@ -199,8 +199,16 @@ const locate = (out: string): InstanceLocation => ({
   config: resolve(out) === getDefaultConfigFile() ? undefined : out,
 });
 
-function printNextSteps(out: string, screen: Screen, needsAccess = false, next = ['doctor', 'up']): void {
+/** A template, or a file that already says who approves, may still lack an approver that `doctor` would ask for. */
+async function printNextSteps(
+  out: string,
+  screen: Screen,
+  needsAccess = false,
+  next = ['doctor', 'up'],
+): Promise<void> {
   const { config } = locate(out);
+  const approvals = approvalFindings(await loadMedicConfig(resolve(out))).find(({ state }) => state === 'fix');
+  if (approvals) screen.err(`first: ${approvals.seen}`);
   if (needsAccess)
     screen.err(`first: ${formatCliCommand('access', { config })} > access.sh, and run that as root on each host`);
   screen.err(`next: ${next.map((commandName) => formatCliCommand(commandName, { config })).join(' · ')}`);

@@ -161,7 +161,7 @@ function listApproverGaps({ name, environment, authority }: RepairFacts, preAppr
   }
   const message =
     coverage.kind === 'partial'
-      ? `The roles do not cover every kind of plan (${coverage.message})`
+      ? `Not every kind of plan has enough approvers (${coverage.message})`
       : `Irreversible and unproven plans need a second person: ${ADD_PERSON}`;
   return [{ setting: 'roles', blocks: 'some', message }];
 }

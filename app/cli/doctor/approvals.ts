@@ -1,12 +1,13 @@
 import { LAB_TYPES } from '../../../chaos/labs.js';
-import { type Finding, fix } from '../../../src/domain/finding.js';
+import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import { checkApprovers } from '../../../src/policy/approver-coverage.js';
 import type { Authority } from '../../../src/policy/authority.js';
 import { isListening } from '../../client/outbox.js';
 import { watchesEstate } from '../../config/implicit-subjects.js';
 import type { MedicConfig } from '../../config/medic.js';
 
-const STATES = { complete: 'ok', partial: 'absent', broken: 'fix' } as const;
+/** Approvals that cover only some kinds of plan still work, and the finding says which kinds. */
+const STATES = { complete: 'ok', partial: 'ok', broken: 'fix' } as const;
 
 /** A passkey signs only on the web page. */
 export const getUsableAuthority = ({ authority, web }: MedicConfig): Authority => ({
@@ -22,9 +23,11 @@ export const approvalFindings = (config: MedicConfig): Finding[] => [
 function aloneFindings({ authority, notify }: MedicConfig): Finding[] {
   const isAllowed = Object.values(authority.roles).some(({ alone }) => alone);
   if (!isAllowed || notify.some((target) => isListening(target, { kind: 'approved-alone' }))) return [];
+  const check = 'approving alone';
+  if (authority.people.length <= 1) return [ok(check, 'allowed, and `people` lists no one else to tell')];
   const seen =
-    'no one is told when a person approves alone. Add a Slack channel to `notify`, or a webhook that takes `approved-alone`';
-  return [{ check: 'approving alone', state: authority.people.length > 1 ? 'fix' : 'absent', seen }];
+    'no one is told when a person approves alone. Remove `alone` from the role, or add a Slack channel to `notify`, or a webhook that takes `approved-alone`';
+  return [fix(check, seen)];
 }
 
 function coverageFindings(config: MedicConfig): Finding[] {

@@ -104,11 +104,11 @@ export function describeRights({ answer, preApprovals, gaps, untested }: RepairR
     .join(' ');
 }
 
-/** A limit may be deliberate, so it is only a note. The other findings report those that cannot be. */
+/** A limit may be deliberate, so it is not a problem. The other findings report those that cannot be. */
 export const repairFindings = async (config: MedicConfig, findings: readonly Finding[]): Promise<Finding[]> =>
   summariseRights(await listRepairRights(config, findings)).map(({ names, answer, details }) => ({
     check: 'repairs',
     isProminent: true,
-    state: answer === 'yes' ? 'ok' : 'absent',
+    state: answer === 'no' ? 'absent' : 'ok',
     seen: `${names}: ${answer}. ${details}`,
   }));

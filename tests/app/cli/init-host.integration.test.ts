@@ -202,7 +202,7 @@ describe('medic init on several hosts', () => {
       const { code, err } = await run('--stateless', 'shop').finally(() => prometheus.close());
       expect([mistyped.code, code]).toEqual([2, 0]);
       expect(err).toMatch(
-        /configuration files: broker, cache\..*helper mapper.*tie 1 of 1 alert rule.*a new key.*second person/s,
+        /configuration files: broker, cache\..*helper mapper.*tie 1 of 1 alert rule.*a new key.*`alone: true`.*second person/s,
       );
       const config = await loadMedicConfig(join(folder, 'medic.yaml'));
       expect(config).toMatchObject({
@@ -211,11 +211,24 @@ describe('medic init on several hosts', () => {
         subjects: [{ name: 'shop', autonomy: 'ask', dataDirs: [] }, { name: 'broker' }, { name: 'cache' }],
         authority: {
           people: [{ key: (await readIdentity(join(folder, 'key')))?.publicKey, roles: ['approver'] }],
-          roles: { approver: { approve: ['reversible', 'irreversible', 'unproven'], subjects: ['all'] } },
+          roles: { approver: { approve: ['reversible', 'irreversible', 'unproven'], subjects: ['all'], alone: true } },
         },
       });
       expect(config.subjects[1]).not.toHaveProperty('dataDirs');
     }));
+
+  it.each(['restart', 'repair'])('drafts a file with --access %s that passes doctor', (access) =>
+    withHome(async (folder) => {
+      const units = [{ unit: 'shop', program: 'node', address: closed }];
+      await init(folder, units, '--host', 'a', '--access', access, '--stateless', 'shop', ...login(folder));
+      const flags = ['--offline', '--all', '--home', folder, '--config', join(folder, 'medic.yaml')];
+      const { code, out } = await runCli('doctor', ...flags);
+      const rows = out.map((line) => line.split('\t')).filter(([check = '']) => /approv|^repairs/.test(check));
+      expect([code, ...new Set(rows.map(([, state]) => state))]).toEqual([0, 'ok']);
+      expect(rows).toContainEqual(['shop approvals', 'ok', expect.stringMatching(/irreversible steps: \S+ alone/)]);
+      expect(rows).toContainEqual(['repairs', 'ok', expect.stringContaining('shop: partly')]);
+    }),
+  );
 
   it('creates no key for read access, and adds no approver to a file that says who approves', () =>
     withHome(async (folder) => {

@@ -337,6 +337,12 @@ describe('medic init --template', () => {
       for (const line of ['# mine', 'not for managed failover', 'medic access']) expect(text).toContain(line);
     }));
 
+  it('asks for an approver before it recommends doctor', () =>
+    withHome(async (folder) => {
+      const { err } = await init('--template', 'nginx', '--out', join(folder, 'medic.yaml'));
+      expect(err.join('\n')).toMatch(/^first: .*auth create-identity.*^next: .*doctor/ms);
+    }));
+
   it('lists the templates for an unknown name', async () => {
     expect(await init('--template', '../mysql')).toMatchObject({
       code: 2,

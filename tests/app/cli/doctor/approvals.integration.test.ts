@@ -57,20 +57,21 @@ describe('an approval that can never be given', () => {
     }),
   );
 
-  it('is a note on a terminal if it concerns only some kinds of plan', () =>
+  it('is named, without calling approvals absent, if it concerns only some kinds of plan', () =>
     withHome(async (home) => {
       await runDoctor(home, EAST + buildTeamYaml(1, 'reversible'));
       const { screen, out } = createMockScreen({ columns: 200 });
       await doctor({ offline: true, all: true, home, config: join(home, 'medic.yaml') }, screen);
-      expect(out()).toContainEqual(expect.stringMatching(/^east approvals +note /));
+      expect(out()).toContainEqual(expect.stringMatching(/^east approvals +ok .*irreversible steps: no eligible/));
+      expect(out()).toContainEqual(expect.stringMatching(/^repairs +note +west: no/));
     }));
 
   it.each([
     ['two people may approve everything', EAST + buildTeamYaml(2, 'reversible, irreversible, unproven'), ['ok']],
-    ['one person may approve reversible steps', EAST + buildTeamYaml(1, 'reversible'), ['absent']],
-    ['only one of two people can sign', EAST + buildTeamYaml(2, 'reversible').replace(KEY, ''), ['absent']],
-    ['a role is limited to one action', EAST + buildTeamYaml(1, 'start-store'), ['absent']],
-    ['unsigned approvals are allowed', `${EAST}anonymous: { approve: [reversible] }\n`, ['absent']],
+    ['one person may approve reversible steps', EAST + buildTeamYaml(1, 'reversible'), ['ok']],
+    ['only one of two people can sign', EAST + buildTeamYaml(2, 'reversible').replace(KEY, ''), ['ok']],
+    ['a role is limited to one action', EAST + buildTeamYaml(1, 'start-store'), ['ok']],
+    ['unsigned approvals are allowed', `${EAST}anonymous: { approve: [reversible] }\n`, ['ok']],
     ['autonomy is lowered to observe', `${EAST}autonomy: { east: observe }\n`, []],
     ['only the lab is configured', '', []],
   ])('is not reported as a problem when %s', (_, yaml, states) =>
