@@ -31,6 +31,7 @@ export function addConfigCommands(parent: ParentCommand, { screen, done, run }: 
   config
     .command('test-notify')
     .description('Send one test notification to each target')
+    .option('--page <target>', 'Send a real, critical page to this target only; it wakes whoever is on call')
     .addOption(configOption())
     .addOption(jsonOption())
     .action(run(async () => (await import('../notify.js')).testNotify));
