@@ -2,11 +2,12 @@
  * Builds the package when npm packs it or installs it from git, so that the package contains the build output. This
  * script must not fail if no compiler is installed, because `npm ci --omit=dev` also runs it.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants } from 'node:zlib';
 import { requireBuild } from './setup/build.mjs';
+import { withSetupLock } from './setup/lock.mjs';
 import { addPackages } from './setup/main.mjs';
 import { createProgressLogger } from './setup/progress-logger.mjs';
 
@@ -16,7 +17,9 @@ if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
   await addPackages('development');
   // Write to stderr, because `npm pack --json` needs stdout for itself. npm shows this output only if the script fails.
   const logger = createProgressLogger({ out: process.stderr });
-  await requireBuild({ root, env: process.env, logger }, 'declarations').then(compressBundle, (failure) => {
+  const context = { root, env: process.env, logger };
+  mkdirSync(join(root, '.cache'), { recursive: true });
+  await withSetupLock(context, () => requireBuild(context, 'declarations')).then(compressBundle, (failure) => {
     logger.failure(failure.message);
     process.exitCode = 1;
   });

@@ -7,6 +7,7 @@ import { EXIT, getExitCode } from './exit-codes.js';
 import { type FoundCommand, findSubcommand, getCommandWords, isGroup } from './find-command.js';
 import { formatCliCommand } from './format-command.js';
 import { HELP_TOPICS } from './help.js';
+import { toInstallError } from './install-errors.js';
 import { toCanonical } from './old-spellings.js';
 import { createProgram } from './program.js';
 import type { Screen } from './screen.js';
@@ -98,7 +99,7 @@ async function asMedicError(error: unknown, command: Command): Promise<MedicErro
   if (error instanceof MedicError) return error;
   if (error instanceof CommanderError)
     return new MedicError('MEDIC_USAGE', formatUsageError(error), formatSeeHelp(command));
-  return toConnectionError(error);
+  return toInstallError(error) ?? toConnectionError(error);
 }
 
 /** Joins a Commander error and its `(Did you mean --fault?)` hint into one line. */

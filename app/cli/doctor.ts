@@ -34,6 +34,7 @@ import { noSubjectFinding, subjectFindings } from './doctor/subjects.js';
 import { workflowFindings } from './doctor/workflows.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
+import { describeLoadError } from './install-errors.js';
 import type { Screen } from './screen.js';
 
 export interface DoctorOptions extends CliOptions, ReportOptions {
@@ -53,7 +54,7 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
   const usesClaude = hasModelAccess(read.config.claude, process.env);
   const findings: Finding[] = [
     await runDoctorCheck('node', () => process.versions.node),
-    await runDoctorCheck('build', () => workflowBundlePath()),
+    await runDoctorCheck('build', checkBuild),
     await runDoctorCheck('temporal cli', describeTemporalCli),
     await runDoctorCheck('home', () => checkHomeWritable(home)),
     ...(await checkFile(
@@ -88,6 +89,18 @@ export async function doctor(options: DoctorOptions & DiscoveryCliOptions, scree
 async function runModelCheck(scope: ModelCheckScope, model: string | true): Promise<Finding> {
   const { modelFinding } = await import('./doctor/model.js');
   return { ...(await modelFinding(scope, model === true ? null : model)), isProminent: true };
+}
+
+/** Loads the main parts of a worker, because a package may be installed and still lack some of its files. */
+async function checkBuild(): Promise<string> {
+  try {
+    await import('../worker/components.js');
+    await import('../worker/queues.js');
+    await import('../web/server.js');
+  } catch (error) {
+    throw describeLoadError(error as Error);
+  }
+  return workflowBundlePath();
 }
 
 /** Describes the Temporal CLI, which is needed only if Medic starts Temporal itself. */

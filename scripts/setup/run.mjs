@@ -11,12 +11,12 @@ const KILL_WITH_PARENT_SCRIPT = '(read -r _; kill -KILL 0) <&3 >/dev/null 2>&1 &
  * this process ends for any reason.
  *
  * Never throws. `code` is 127 if the program cannot be started, and `null` if it exceeds `timeoutMs` (no limit by
- * default) or is aborted by `signal`.
+ * default), is aborted by `signal`, or is stopped because its output matches `stopAt`.
  *
  * @returns {Promise<{code: number | null, output: string}>} `output` contains the last 64 KiB of stdout and stderr
  *   combined.
  */
-export function run(command, args, { cwd = process.cwd(), env = process.env, timeoutMs = 0, signal } = {}) {
+export function run(command, args, { cwd = process.cwd(), env = process.env, timeoutMs = 0, signal, stopAt } = {}) {
   return new Promise((resolve) => {
     const child = spawn('/bin/sh', ['-c', KILL_WITH_PARENT_SCRIPT, 'sh', command, ...args], {
       cwd,
@@ -29,6 +29,7 @@ export function run(command, args, { cwd = process.cwd(), env = process.env, tim
     let output = '';
     const keep = (chunk) => {
       output = (output + chunk).slice(-TAIL_BYTES);
+      if (stopAt?.test(output)) letGo();
     };
     const settle = (code, text) => {
       clearTimeout(timer);

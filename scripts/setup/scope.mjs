@@ -10,7 +10,10 @@ import { join } from 'node:path';
  * @typedef {'demo' | 'product' | 'development'} Scope
  */
 
-const COMPILER = 'typescript-7';
+/** Each includes the one before. */
+export const SCOPES = ['demo', 'product', 'development'];
+
+export const COMPILER = 'typescript-7';
 
 /** Packages that Medic imports only for an integration that is configured, or for a command that is about one. */
 export const INTEGRATION_PACKAGES =
@@ -23,8 +26,6 @@ const INTEGRATION_VARIABLES = /^(ANTHROPIC_(API_KEY|AUTH_TOKEN)$|OTEL_EXPORTER_|
 
 /** Returns the scope that a Medic command line needs. */
 export function chooseScope(args, { env = process.env, cwd = process.cwd() } = {}) {
-  // Tab completion must answer at once.
-  if (args[0] === 'complete') return 'demo';
   const isConfigured =
     args.some((arg) => /^--(config|store)(=|$)/.test(arg)) ||
     existsSync(join(cwd, 'medic.yaml')) ||
@@ -39,10 +40,4 @@ export function listDependencies(root, scope) {
     ...Object.entries(dependencies ?? {}).filter(([name]) => scope !== 'demo' || !INTEGRATION_PACKAGES.test(name)),
     ...Object.entries(devDependencies ?? {}).filter(([name]) => scope === 'development' || name === COMPILER),
   ]);
-}
-
-/** Checks whether setup has installed a smaller scope than this one. */
-export function needsMorePackages(root, scope) {
-  const isInstalled = (name) => existsSync(join(root, 'node_modules', name));
-  return isInstalled(COMPILER) && !Object.keys(listDependencies(root, scope)).every(isInstalled);
 }

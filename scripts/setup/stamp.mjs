@@ -24,10 +24,12 @@ export function hashFiles(root, files) {
   return hash.digest('hex');
 }
 
-/**
- * Returns the contents of a stamp file, which records the hash of the last build's inputs, or `undefined` if the file
- * does not exist.
- */
-export function readStamp(file) {
-  return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+/** A build removes this file first and writes it last. */
+export const getStampPath = (root) => join(root, 'dist', '.built');
+
+/** Returns the hash of the last build's inputs and its level, or `undefined` if that build did not finish. */
+export function readStamp(root) {
+  const file = getStampPath(root);
+  const [hash, level] = existsSync(file) ? readFileSync(file, 'utf8').split(' ') : [];
+  return level ? { hash, level } : undefined;
 }

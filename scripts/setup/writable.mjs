@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SetupFailure } from './failure.mjs';
+import { explainFileError } from './failure.mjs';
 
 /**
- * Throws MEDIC_SETUP_NOT_WRITABLE unless files can be created in the checkout. Writes a test file, because permission
+ * Throws a `SetupFailure` unless files can be created in the checkout. Writes a test file, because permission
  * bits do not reveal read-only mounts or full disks.
  */
 export function requireWritable(root) {
@@ -14,7 +14,7 @@ export function requireWritable(root) {
       writeFileSync(probe, '');
       rmSync(probe);
     } catch (error) {
-      throw new SetupFailure('MEDIC_SETUP_NOT_WRITABLE', `cannot write to ${folder} (${error.code}).`);
+      throw explainFileError(error, folder);
     }
   }
 }

@@ -49,6 +49,10 @@ export const ERRORS = {
     next: 'Run `./medic playbook check` to install Ansible (needs `python3` with venv and access to PyPI), or put `ansible-playbook` on PATH.',
   },
   MEDIC_BUILD_MISSING: { what: 'Medic has not been built in this checkout.', next: 'Run `npm run setup`.' },
+  MEDIC_INSTALL_INCOMPLETE: {
+    what: 'A file of Medic or of one of its packages is missing or damaged, as after an interrupted install.',
+    next: 'In a checkout, run `npm run setup -- --reinstall`. Otherwise uninstall Medic, and install it again.',
+  },
   MEDIC_TICKET_UNKNOWN: { what: 'There is no such ticket.', next: 'List tickets with `./medic tickets`.' },
   MEDIC_TICKET_STUCK: {
     what: "The ticket's workflow keeps failing, so Medic can neither continue nor roll back its repair.",

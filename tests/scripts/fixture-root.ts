@@ -1,10 +1,13 @@
 import { spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach } from '@jest/globals';
+import { execa } from 'execa';
+import { requirePackages } from '../../scripts/setup/packages.mjs';
 
 const COPIED = [
+  'medic',
   'scripts',
   'src/util/process-lock.js',
   'src/util/process-identity.js',
@@ -90,3 +93,43 @@ const PACKAGE_FILES = {
     packages: { '': { name: 'fixture', version: '1.0.0' } },
   }),
 };
+
+/** A finished build, whose CLI prints its arguments. */
+export const BUILT_FILES = {
+  'dist/app/cli/main.js': 'console.log("ran", ...process.argv.slice(2));\n',
+  'dist/.built': 'hash code',
+};
+
+/** One package for the demo, one for an integration, the compiler, and one for development. */
+export const PACKAGE_NAMES = ['core', '@slack/web-api', 'typescript-7', 'jest'];
+
+/** Creates a built checkout with nothing installed. Its packages are local files, so npm needs no registry. */
+export async function createInstallableRoot(): Promise<string> {
+  const root = createFixtureRoot(BUILT_FILES);
+  const pack = async (name: string) => {
+    const folder = createFixtureRoot({
+      'package/package.json': JSON.stringify({ name, version: '1.0.0' }),
+      'package/index.js': '',
+    });
+    await execa('tar', ['-czf', 'package.tgz', 'package'], { cwd: folder });
+    return [name, `file:${folder}/package.tgz`];
+  };
+  const all = await Promise.all(PACKAGE_NAMES.map(pack));
+  const [dependencies, devDependencies] = [all.slice(0, 2), all.slice(2)].map((some) => Object.fromEntries(some));
+  writeFileSync(join(root, 'package.json'), JSON.stringify({ type: 'module', dependencies, devDependencies }));
+  await execa('npm', ['install', '--package-lock-only', '--offline'], { cwd: root });
+  return root;
+}
+
+export const listInstalled = (root: string): string[] =>
+  PACKAGE_NAMES.filter((name) => existsSync(join(root, 'node_modules', name, 'index.js')));
+
+export const installPackages = (root: string, scope: string, options: { reinstall?: boolean } = {}): Promise<void> =>
+  requirePackages({
+    root,
+    scope,
+    env: process.env,
+    offline: true,
+    logger: { note() {}, step() {}, detail: console.error },
+    ...options,
+  });

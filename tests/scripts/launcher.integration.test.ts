@@ -1,15 +1,11 @@
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createFixtureRoot, runNode } from './fixture-root.js';
-
-const MAIN = { 'dist/app/cli/main.js': 'console.log("verb", ...process.argv.slice(2));\n' };
+import { BUILT_FILES, createFixtureRoot, runNode } from './fixture-root.js';
 
 describe('./medic', () => {
   it('runs the built CLI with its arguments', async () => {
-    expect(await medic(MAIN, ['show', '42', '--json'])).toEqual({
+    expect(await medic(BUILT_FILES, ['show', '42', '--json'])).toEqual({
       code: 0,
-      stdout: 'verb show 42 --json\n',
+      stdout: 'ran show 42 --json\n',
       stderr: '',
     });
   });
@@ -21,10 +17,16 @@ describe('./medic', () => {
       stderr: 'MEDIC_BUILD_MISSING  Medic is not built in this checkout. Run `npm run setup` and try again.\n',
     });
   });
+
+  it('explains in one line what to do if the CLI cannot be loaded', async () => {
+    expect(await medic({ ...BUILT_FILES, 'dist/app/cli/main.js': "import 'gone';" }, ['show'])).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringMatching(/^MEDIC_INSTALL_INCOMPLETE .*'gone'.*--reinstall.*\n$/),
+    });
+  });
 });
 
 function medic(files: Record<string, string>, args: readonly string[]) {
-  const root = createFixtureRoot(files);
-  cpSync('medic', join(root, 'medic'));
-  return runNode(['medic', ...args], { cwd: root });
+  return runNode(['medic', ...args], { cwd: createFixtureRoot(files) });
 }

@@ -11,7 +11,7 @@ describe('setup failures', () => {
   it('print as one line with the code, the problem and the next step', () => {
     const failure = new SetupFailure('MEDIC_SETUP_USAGE', '`-x` is not an option of setup.', undefined);
     expect(failure.message).toBe(
-      'MEDIC_SETUP_USAGE  `-x` is not an option of setup. Usage: node scripts/setup.mjs [--offline] [--production].',
+      'MEDIC_SETUP_USAGE  `-x` is not an option of setup. Usage: node scripts/setup.mjs [--offline] [--production] [--reinstall].',
     );
   });
 });

@@ -1,10 +1,15 @@
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { execa } from 'execa';
-import { requirePackages } from '../../../scripts/setup/packages.mjs';
 import { chooseScope, INTEGRATION_PACKAGES } from '../../../scripts/setup/scope.mjs';
-import { createFixtureRoot, runNode } from '../fixture-root.js';
+import {
+  createFixtureRoot,
+  createInstallableRoot,
+  installPackages,
+  listInstalled,
+  PACKAGE_NAMES,
+  runNode,
+} from '../fixture-root.js';
 
 describe('the packages that a command needs', () => {
   it.each([
@@ -12,7 +17,6 @@ describe('the packages that a command needs', () => {
     ['ticket timeline tikv/1', {}, 'demo'],
     ['lab inject node_kill', { ANTHROPIC_API_KEY: '' }, 'demo'],
     ['', {}, 'demo'],
-    ['complete up', { MEDIC_CONFIG: 'a.yaml' }, 'demo'],
     ['demo', { ANTHROPIC_API_KEY: 'key' }, 'product'],
     ['demo', { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://localhost:4318' }, 'product'],
     ['status', { MEDIC_STORE: 's3://bucket' }, 'product'],
@@ -45,30 +49,19 @@ it('loads no integration with the demo, its processes or the commands that explo
   expect([...packages].filter((name) => INTEGRATION_PACKAGES.test(name))).toEqual([]);
 });
 
-it("installs only the demo's packages, to which ./medic adds the rest when a command needs them", async () => {
-  const root = createFixtureRoot({ 'dist/app/cli/main.js': 'console.log("ran");\n' });
-  cpSync('medic', join(root, 'medic'));
-  const pack = async (name: string) => {
-    const folder = createFixtureRoot({ 'package/package.json': JSON.stringify({ name, version: '1.0.0' }) });
-    await execa('tar', ['-czf', 'package.tgz', 'package'], { cwd: folder });
-    return { [name]: `file:${folder}/package.tgz` };
-  };
-  const dependencies = { ...(await pack('core')), ...(await pack('@slack/web-api')) };
-  const devDependencies = { ...(await pack('typescript-7')), ...(await pack('jest')) };
-  writeFileSync(join(root, 'package.json'), JSON.stringify({ type: 'module', dependencies, devDependencies }));
-  await execa('npm', ['install', '--package-lock-only', '--offline'], { cwd: root });
+it("installs only the demo's packages, to which ./medic adds what a command needs", async () => {
+  const root = await createInstallableRoot();
   const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
-  const names = Object.keys({ ...dependencies, ...devDependencies });
-  const listInstalled = () => names.filter((name) => existsSync(join(root, 'node_modules', name)));
 
-  const logger = { note() {}, step() {}, detail: console.error };
-  await requirePackages({ root, env: process.env, offline: true, logger, scope: 'demo' });
-  expect(await runNode(['medic', 'status'], { cwd: root })).toEqual({ code: 0, stdout: 'ran\n', stderr: '' });
-  expect(listInstalled()).toEqual(['core', 'typescript-7']);
+  await installPackages(root, 'demo');
+  expect(await runNode(['medic', 'status'], { cwd: root })).toEqual({ code: 0, stdout: 'ran status\n', stderr: '' });
+  expect(listInstalled(root)).toEqual(['core', 'typescript-7']);
 
   writeFileSync(join(root, 'node_modules/core/in-use'), '');
-  expect(await runNode(['medic', 'up'], { cwd: root })).toMatchObject({ code: 0, stdout: 'ran\n' });
-  expect(listInstalled()).toEqual(names);
+  expect(await runNode(['medic', 'up'], { cwd: root })).toMatchObject({ code: 0, stdout: 'ran up\n' });
+  expect(listInstalled(root)).toEqual(['core', '@slack/web-api', 'typescript-7']);
+  await installPackages(root, 'development');
+  expect(listInstalled(root)).toEqual(PACKAGE_NAMES);
   expect(existsSync(join(root, 'node_modules/core/in-use'))).toBe(true);
   expect(readFileSync(join(root, 'package-lock.json'), 'utf8')).toBe(lock);
 }, 120_000);

@@ -1,7 +1,8 @@
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
+import { FAILURES } from '../../../scripts/setup/failure.mjs';
 import { createFixtureRoot, linkPackages, runNode } from '../fixture-root.js';
 
 const buildMockCliScript = (version: string) =>
@@ -62,9 +63,7 @@ describe('setup in a fresh checkout', () => {
     const { code, stderr } = await setup(root, env);
     const lines = stderr.trim().split('\n');
     expect(lines[0]).toContain('src/main.ts(1,14): error TS2322');
-    expect(lines.at(-1)).toBe(
-      'MEDIC_SETUP_BUILD  tsc failed with exit code 2. Fix the errors listed above and run the command again.',
-    );
+    expect(lines.at(-1)).toBe(`MEDIC_SETUP_BUILD  tsc failed with exit code 2. ${FAILURES.MEDIC_SETUP_BUILD}`);
     expect(code).toBe(1);
   });
 
@@ -84,6 +83,51 @@ describe('setup in a fresh checkout', () => {
     expect(stdout).toContain('setup   building');
     expect(readFileSync(join(root, 'dist/src/hello.js'), 'utf8')).toContain('changed');
     expect(() => readFileSync(join(root, 'dist/src/gone.js'))).toThrow('ENOENT');
+  });
+});
+
+describe('a build that does not finish', () => {
+  const MAIN = 'app/cli/main.ts';
+  const print = (word: string) => `// @ts-nocheck\nconsole.log('${word}');\n`;
+
+  async function build() {
+    const root = createFixtureRoot({
+      [MAIN]: print('first'),
+      'scripts/bundle.mjs': "(await import('node:fs')).writeFileSync('dist/workflow-bundle.js', '');",
+      'bin/temporal': buildMockCliScript('1.9.2'),
+    });
+    linkPackages(root);
+    writeMatchingLockFile(root);
+    const env = { PATH: `${root}/bin:${BARE_PATH}` };
+    expect((await setup(root, env)).code).toBe(0);
+    return { root, env, medic: () => runNode(['medic', 'status'], { cwd: root }) };
+  }
+
+  it('leaves the last build in place if it fails', async () => {
+    const { root, env, medic } = await build();
+    writeFileSync(join(root, MAIN), print('second'));
+    writeFileSync(join(root, 'scripts/bundle.mjs'), "(await import('node:fs')).writeFileSync('/dev/full', 'x');");
+    expect(await setup(root, env)).toMatchObject({ code: 1, stderr: expect.stringMatching(/^MEDIC_SETUP_DISK_FULL /) });
+    expect(await medic()).toEqual({ code: 0, stdout: 'first\n', stderr: '' });
+  });
+
+  it('is done again by the next command if it was killed', async () => {
+    const { root, env, medic } = await build();
+    const bundler = readFileSync(join(root, 'scripts/bundle.mjs'));
+    writeFileSync(join(root, 'scripts/bundle.mjs'), "process.kill(process.ppid, 'SIGKILL');");
+    expect((await setup(root, env)).code).toBeNull();
+    writeFileSync(join(root, 'scripts/bundle.mjs'), bundler);
+    writeFileSync(join(root, 'dist/app/cli/main.js'), "console.log('fi");
+    expect(await medic()).toEqual({ code: 0, stdout: 'first\n', stderr: expect.stringContaining('no finished build') });
+    expect((await medic()).stderr).toBe('');
+  });
+
+  it('is done again by setup if one of its files is gone', async () => {
+    const { root, env, medic } = await build();
+    rmSync(join(root, 'dist/app/cli/main.js'));
+    expect((await medic()).stderr).toContain('MEDIC_BUILD_MISSING');
+    await setup(root, env);
+    expect((await medic()).stdout).toBe('first\n');
   });
 });
 

@@ -1,0 +1,20 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { MedicError } from '../../src/domain/errors.js';
+import { packageRoot } from '../../src/util/package-root.js';
+
+const LOAD_ERROR_CODES: readonly unknown[] = ['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND', 'ERR_DLOPEN_FAILED'];
+
+/** Names a module that cannot be loaded. Returns `null` for any other error. */
+export const toInstallError = (error: unknown): MedicError | null =>
+  error instanceof Error && 'code' in error && LOAD_ERROR_CODES.includes(error.code) ? describeLoadError(error) : null;
+
+/** After an interrupted install, `npm install` keeps the half-written packages, so only a new install repairs them. */
+export function describeLoadError({ message }: Error): MedicError {
+  const isCheckout = existsSync(join(packageRoot(), 'scripts', 'setup.mjs'));
+  return new MedicError(
+    'MEDIC_INSTALL_INCOMPLETE',
+    `Medic cannot load its own code: ${message.split('\n')[0]}`,
+    isCheckout ? `Run \`npm run setup -- --reinstall\` in ${packageRoot()}.` : 'Uninstall Medic, and install it again.',
+  );
+}
