@@ -5,9 +5,14 @@ import { packageRoot } from '../../src/util/package-root.js';
 
 const LOAD_ERROR_CODES: readonly unknown[] = ['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND', 'ERR_DLOPEN_FAILED'];
 
-/** Names a module that cannot be loaded. Returns `null` for any other error. */
-export const toInstallError = (error: unknown): MedicError | null =>
-  error instanceof Error && 'code' in error && LOAD_ERROR_CODES.includes(error.code) ? describeLoadError(error) : null;
+/** Names a module that is missing or cut short. Returns `null` for any other error. */
+export function toInstallError(error: unknown): MedicError | null {
+  if (!(error instanceof Error)) return null;
+  const isMissing = 'code' in error && LOAD_ERROR_CODES.includes(error.code);
+  // The stack of a file that cannot be parsed starts with the file's path.
+  const isCutShort = error instanceof SyntaxError && /^.*\/node_modules\/.*:\d+\n/.test(error.stack ?? '');
+  return isMissing || isCutShort ? describeLoadError(error) : null;
+}
 
 /** After an interrupted install, `npm install` keeps the half-written packages, so only a new install repairs them. */
 export function describeLoadError({ message }: Error): MedicError {

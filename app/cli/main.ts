@@ -1,6 +1,9 @@
 import { setFlagsFromString } from 'node:v8';
+import { formatErrorLine } from '../../src/domain/errors.js';
 import { runCommandLine } from './command-line.js';
 import { unsetEmptyVariables } from './empty-variables.js';
+import { EXIT } from './exit-codes.js';
+import { toInstallError } from './install-errors.js';
 import { createScreen } from './screen.js';
 
 // Node 20 spends up to a quarter of a command's CPU time on optimising code that runs only while modules load. This makes
@@ -22,6 +25,13 @@ setInterval(() => {}, 60_000);
 
 unsetEmptyVariables(process.env);
 const screen = createScreen({ stdout: process.stdout, stderr: process.stderr, env: process.env });
+// If a CommonJS package fails to load, Node crashes with the error even though the importer catches it.
+process.on('uncaughtExceptionMonitor', (error) => {
+  const known = toInstallError(error);
+  if (!known) return;
+  screen.err(formatErrorLine(known));
+  process.exit(EXIT.failure);
+});
 const exitCode = await runCommandLine(process.argv.slice(2), screen);
 // Flush the output first, because `process.exit()` discards whatever a pipe has not accepted yet.
 await Promise.all(

@@ -18,7 +18,7 @@ export const ERRORS = {
   },
   MEDIC_PROCESS_NOT_READY: {
     what: "One of this instance's processes failed to start.",
-    next: 'Check the end of the log file shown.',
+    next: 'Check the end of the log file shown, and run `./medic doctor`.',
   },
   MEDIC_TEMPORAL_DB_DAMAGED: {
     what: "The database of Medic's own Temporal server is damaged.",
