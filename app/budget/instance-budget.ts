@@ -7,7 +7,7 @@ import { MAX_USD } from '../../src/domain/budget/ceilings.js';
 import { reserveBudget, settleReservation } from '../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, findOriginalResponse, type Ledger } from '../../src/domain/budget/ledger-state.js';
 import { getMonthKey } from '../../src/domain/budget/ledger-totals.js';
-import type { BudgetPort } from '../../src/domain/budget/reservation.js';
+import type { BudgetPort, Settlement } from '../../src/domain/budget/reservation.js';
 import { getErrorMessage, MedicError } from '../../src/domain/errors.js';
 import { type Instant, instant } from '../../src/domain/ids.js';
 import type { SpendingEntry, SpendingJournal } from '../../src/evidence/spending-journal.js';
@@ -98,15 +98,27 @@ export function createOfflineBudget({ home, budgetFile, now }: BudgetFiles): Bud
   return { reserve: (reservation) => oneByOne(() => reserve(reservation)), settle };
 }
 
-/** Lists this month's offline calls since the last one that the ledger has heard of, each followed by its cost. */
+/**
+ * The ledger forgets the ID of a call after 240 others have ended, of which 96 can have begun before it. A call is
+ * therefore known to be missed only if the ledger has heard of fewer later ones than this.
+ */
+const MAX_LATER_CALLS = 120;
+
+/**
+ * Lists what the ledger has not heard of this month's offline calls. A command that began while Medic was not running
+ * writes only to the journal, even if Medic starts in the middle of one of its calls.
+ */
 function listMissedSpending(entries: readonly SpendingEntry[], ledger: Ledger, now: Instant): SpendingEntry[] {
   const calls = entries.filter((one) => 'reserved' in one).filter(({ at }) => getMonthKey(at) === getMonthKey(now));
-  const last = calls.findLastIndex(
-    ({ isOffline, reserved }) => !isOffline || findOriginalResponse(ledger, reserved.id),
-  );
-  return calls
-    .slice(last + 1)
-    .flatMap((call) => [call, ...entries.filter((one) => 'settled' in one && one.settled.id === call.reserved.id)]);
+  const heard = new Set(calls.filter((one) => !one.isOffline || findOriginalResponse(ledger, one.reserved.id)));
+  const oldest = [...heard].at(-MAX_LATER_CALLS);
+  const recent = calls.slice(oldest ? calls.indexOf(oldest) : 0);
+  const missed = new Set(recent.flatMap((one) => (heard.has(one) ? [] : one.reserved.id)));
+  const awaits = ({ id, outcome }: Settlement) =>
+    missed.has(id) ||
+    ledger.open.some((held) => held.id === id) ||
+    (outcome.kind !== 'unknown' && ledger.unknown.some((held) => held.id === id));
+  return entries.filter((one) => ('reserved' in one ? missed.has(one.reserved.id) : awaits(one.settled)));
 }
 
 /**
@@ -116,7 +128,7 @@ function listMissedSpending(entries: readonly SpendingEntry[], ledger: Ledger, n
 export interface InstanceBudget {
   readonly port: BudgetPort;
   ceilings(): Promise<Ceilings>;
-  /** If Temporal has no ledger yet, returns the state with which the next reservation would create it. */
+  /** Includes what only the journal has so far, as the next reservation would. It changes nothing. */
   view(): Promise<BudgetView>;
 }
 
@@ -132,29 +144,31 @@ export function createInstanceBudget(options: InstanceBudgetOptions): InstanceBu
     const at = instant(now());
     const entries = await journal.read(at);
     // A ledger that does not exist yet starts from the whole journal.
-    const ledger = listMissedSpending(entries, EMPTY_LEDGER, at).length > 0 && (await readLedger(client));
+    const ledger = entries.some((one) => 'isOffline' in one) && (await readLedger(client));
     if (!ledger) return;
     const { reserve, settle } = createBudgetClient({ ...connection, ceilings: async () => NO_CEILINGS });
     for (const one of listMissedSpending(entries, ledger, at))
       await ('reserved' in one ? reserve(one.reserved) : settle(one.settled));
   }
-  let caughtUp: Promise<void> | undefined;
+  const oneByOne = pLimit(1);
   return {
     port: {
       ...port,
       async reserve(reservation) {
-        caughtUp ??= addOfflineSpending().catch((error: unknown) => {
-          caughtUp = undefined;
+        await oneByOne(addOfflineSpending).catch((error: unknown) => {
           throw new MedicError('MEDIC_BUDGET_UNREACHABLE', `cannot count earlier spending: ${getErrorMessage(error)}`);
         });
-        await caughtUp;
         return port.reserve(reservation);
       },
     },
     ceilings,
     async view() {
-      const ledger = (await readLedger(client)) ?? (await getInitialState()).carried?.ledger ?? null;
-      return buildBudgetView(ledger, await ceilings(), instant(now()));
+      const at = instant(now());
+      const ledger = await readLedger(client);
+      if (!ledger) return buildBudgetView((await getInitialState()).carried?.ledger ?? null, await ceilings(), at);
+      // The ledger's own totals are still of use while the store is down.
+      const missed = listMissedSpending(await journal.read(at).catch(() => []), ledger, at);
+      return buildBudgetView(missed.reduce(applySpending, ledger), await ceilings(), at);
     },
   };
 }

@@ -30,6 +30,10 @@ export const createSpendingJournal = ({ home }: { readonly home: string }): Spen
 function createObjectJournal(objects: ObjectStore): SpendingJournal {
   const turns = pLimit(MAX_CONCURRENT_READS);
   const getMonthFolder = (month: string) => `spending/${month}`;
+  /** The journal is read before every paid call, and an entry never changes. */
+  let known = new Map<string, SpendingEntry | []>();
+  const readEntry = async (name: string) =>
+    known.get(name) ?? parseEntry((await turns(() => objects.read(name)))?.toString('utf8') ?? '');
   return {
     write: (spending) =>
       objects.write(
@@ -42,8 +46,8 @@ function createObjectJournal(objects: ObjectStore): SpendingJournal {
       const names = await Promise.all(
         folders.map(async (folder) => (await objects.list(folder)).sort().map((name) => `${folder}/${name}`)),
       );
-      const texts = await Promise.all(names.flat().map((name) => turns(() => objects.read(name))));
-      return texts.flatMap((text) => parseEntry(text?.toString('utf8') ?? ''));
+      known = new Map(await Promise.all(names.flat().map(async (name) => [name, await readEntry(name)] as const)));
+      return [...known.values()].flat();
     },
   };
 }
