@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledFile } from '../../../src/util/package-root.js';
+import { findFreePorts } from '../../../tests/support/free-port.js';
 import { parseExact } from './recordings.js';
 
 const MAIN = compiledFile('lab/pd/main.ts');
@@ -116,13 +116,4 @@ export class PdProcesses {
     }
     return child.exitCode;
   }
-}
-
-/** Returns ports that are currently free. All are bound at once so that they differ. */
-async function findFreePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  await Promise.all(servers.map((server) => new Promise<void>((done) => server.listen(0, '127.0.0.1', done))));
-  const ports = servers.map((server) => (server.address() as { port: number }).port);
-  await Promise.all(servers.map((server) => new Promise((done) => server.close(done))));
-  return ports;
 }

@@ -124,7 +124,11 @@ export function withCluster({ perTest = false } = {}): Cluster {
       return until(what, pollStores, {
         deadlineMs,
         everyMs: 200,
-        seen: () => ({ stores: seen, pd: requireStarted(pd).tail() }),
+        seen: () => ({
+          stores: seen,
+          pd: requireStarted(pd).tail(),
+          lastLines: requireStarted(stores).nodes.map(({ name, output }) => `${name}: ${output.at(-1)}`),
+        }),
       });
     },
   };

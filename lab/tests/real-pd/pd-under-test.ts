@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledFile } from '../../../src/util/package-root.js';
-import { findFreePorts } from '../store/store-processes.js';
+import { findFreePorts } from '../../../tests/support/free-port.js';
 
 /** One PD process: the simulator, or the binary named by `PD_SERVER`. */
 export interface PdUnderTest {

@@ -1,12 +1,12 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { findFreePort } from '../../../tests/support/free-port.js';
 import { until } from '../../../tests/support/until.js';
 import { type LinkServer, listen } from '../../peer-link.js';
 import { createStoreClient, type StoreClient } from '../../store/client.js';
 import type { ClientReply, ClientRequest, RegionError } from '../../store/client-protocol.js';
 import { startLoad } from '../../store/load.js';
-import { findFreePorts } from './store-processes.js';
 
 /** A mock PD that lists two stores and one region, with store 1 as leader. The test controls each store's responses. */
 let pd: Server;
@@ -127,7 +127,7 @@ describe('a store client', () => {
   });
 
   it('reports no-region when PD is not responding', async () => {
-    const [port] = await findFreePorts(1);
+    const port = await findFreePort();
     const clientWithoutPd = createStoreClient({ pd: [`http://127.0.0.1:${port}`], attemptMs: 100, giveUpMs: 300 });
     const result = await clientWithoutPd.get('a');
     expect(result).toMatchObject({ ok: false });

@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { compiledFile } from '../../../src/util/package-root.js';
+import { findFreePorts } from '../../../tests/support/free-port.js';
 
 /** A store in a test cluster. It keeps its addresses and data across restarts. */
 export interface StoreNode {
@@ -103,17 +103,4 @@ export async function createStoreProcesses({
       rmSync(dir, { recursive: true, force: true });
     },
   };
-}
-
-/** Returns ports that are currently free. */
-export async function findFreePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, () => {
-      const server = createServer();
-      return new Promise<typeof server>((resolve) => server.listen(0, '127.0.0.1', () => resolve(server)));
-    }),
-  );
-  const ports = servers.map((server) => (server.address() as { port: number }).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }
