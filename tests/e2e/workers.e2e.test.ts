@@ -1,12 +1,14 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { readWatchers } from '../../app/client/watchers.js';
 import { TASK_QUEUE } from '../../app/instance/start-worker.js';
+import { assignOwners } from '../../app/worker/owners/assignment.js';
 import { type SyntheticCluster, startSyntheticCluster } from '../../bench/synthetic-cluster.js';
+import { hashText } from '../../src/util/hash-text.js';
 import { createCommandRunner } from '../app/cli/command-runner.js';
 import { findFreePort } from '../support/free-port.js';
 import { type S3Server, startSeaweedFs } from '../support/seaweedfs.js';
@@ -44,6 +46,23 @@ let config: object;
 
 type Worker = TestWorker & { readonly web: number; readonly intake: number };
 
+/**
+ * A service's owner follows from a hash of each worker's home, which is in a random folder. With these homes, the first
+ * worker has `proxy`, and `c0` moves whenever a worker is lost or returns. A fault that takes four handovers to show
+ * would otherwise fail only one run in several.
+ */
+function chooseHomes(attempt = 0): readonly [string, string, string] {
+  const [first, second, third] = [`first-${attempt}`, `second-${attempt}`, `third-${attempt}`];
+  const getName = (home: string) => hashText(`${hostname()} ${join(folder, home)}`);
+  const takes = (subject: string, home: string, other: string) => {
+    const members = [home, other].map((one) => ({ name: getName(one), heartbeat: '', roster: [[subject]] }));
+    return assignOwners(members).get(subject) === getName(home);
+  };
+  return takes('proxy', first, second) && takes('c0', first, second) && takes('c0', second, third)
+    ? [first, second, third]
+    : chooseHomes(attempt + 1);
+}
+
 /** Starts one of several workers, as if on its own machine. */
 async function start(name: string): Promise<Worker> {
   const [web, intake, file] = [await findFreePort(), await findFreePort(), join(folder, `${name}.yaml`)];
@@ -62,16 +81,18 @@ async function start(name: string): Promise<Worker> {
   return worker;
 }
 
-/** Returns each service's worker, once all are monitored by one of `live`. */
-const waitForOwners = (live: readonly Worker[], options = TAKEOVER_WAIT) =>
+/** Waits until every service is monitored by one of `live`, and those in `moved` by the first of them. */
+const waitForOwners = (live: readonly Worker[], moved = ['c0']) =>
   until(
-    'every service to be monitored',
+    `every service to be monitored, and ${moved.join(' and ')} by ${live[0]?.home}`,
     async () => {
       const watchers = await readWatchers(server.connected.client, TASK_QUEUE).catch(() => []);
-      const owners = watchers.map(({ subject, by }) => [subject, live.find((one) => by?.startsWith(one.identity()))]);
-      return owners.filter(([, owner]) => owner).length === SERVICES.length ? Object.fromEntries(owners) : undefined;
+      const placed = watchers.filter(({ subject, by }) =>
+        (moved.includes(subject) ? live.slice(0, 1) : live).some((one) => by?.startsWith(one.identity())),
+      );
+      return placed.length === SERVICES.length || undefined;
     },
-    options,
+    TAKEOVER_WAIT,
   );
 
 async function waitForText(what: RegExp, read: () => Promise<string>): Promise<void> {
@@ -142,7 +163,8 @@ afterAll(async () => {
 }, 60_000);
 
 it('carries a standing fault and its pending approval past a killed and a frozen worker, and repairs it once', async () => {
-  const both = await Promise.all([start('first'), start('second')]);
+  const homes = chooseHomes();
+  const both = await Promise.all([start(homes[0]), start(homes[1])]);
   for (const worker of both) await waitForText(/^healthy healthy healthy$/, () => readStates(worker));
   clusters[0]?.killLastStore();
   pool.hasLostServer = true;
@@ -160,11 +182,11 @@ it('carries a standing fault and its pending approval past a killed and a frozen
   }
   for (const { intake } of both) await waitForText(RegExp(`Via${intake}`), () => run(both[0], 'show', 'c1/1'));
 
-  const { proxy: killed } = await waitForOwners(both);
-  const [survivor] = both.filter((one) => one !== killed);
+  await waitForOwners(both, ['c0', 'proxy']);
+  const [killed, survivor] = both;
   killed.signal('SIGKILL');
   await waitForOwners([survivor]);
-  const third = await start('third');
+  const third = await start(homes[2]);
   await waitForText(/NEEDS YOU/, () => run(survivor, 'show', 'c0/1'));
   expect(readdirSync(survivor.home)).not.toContain('evidence');
 
@@ -173,6 +195,7 @@ it('carries a standing fault and its pending approval past a killed and a frozen
   await waitForOwners([third]);
   expect((await run(third, 'status')).match(RegExp(`\tmonitored by ${third.identity()}`, 'g'))).toHaveLength(3);
   survivor.signal('SIGCONT');
+  await waitForOwners([survivor, third]);
 
   // A safety edit outlasts the only worker that had it, until a person adopts the earlier settings.
   const edited = `${survivor.home}.yaml`;
@@ -188,5 +211,7 @@ it('carries a standing fault and its pending approval past a killed and a frozen
   await approve();
   await waitForText(/proxy\/1.*resolved/, () => run(third, 'tickets', '--all'));
   expect(readFileSync(repairs, 'utf8')).toBe('ran\n');
-  expect((await run(third, 'tickets', '--all')).match(/^(c0|proxy)\/\d+/gm)?.sort()).toEqual(['c0/1', 'proxy/1']);
+  // Whole lines, so that a failure shows what another ticket was about.
+  const tickets = (await run(third, 'tickets', '--all')).match(/^(c0|proxy)\/\d+.*/gm)?.sort();
+  expect(tickets).toEqual([expect.stringMatching(/^c0\/1\s/), expect.stringMatching(/^proxy\/1\s/)]);
 }, 900_000);
