@@ -1,6 +1,14 @@
+import type { V1Pod } from '@kubernetes/client-node';
 import type { KubernetesClient } from '../../../src/kubernetes/client.js';
-import { buildPath } from './observe/objects.js';
+import { omitDefaults } from '../../../src/kubernetes/defaults.js';
+import { buildPath, type WorkloadObject } from './observe/objects.js';
 import { refuseForGood } from './repair/refusals.js';
+
+/** A pod without a controller is its own template. */
+export const asTemplate = ({ metadata, spec }: V1Pod): WorkloadObject => ({
+  metadata,
+  spec: { selector: { matchLabels: metadata?.labels }, template: { metadata, spec: omitDefaults(spec) } },
+});
 
 export const refuseToReplace = (pod: string): string =>
   refuseForGood(

@@ -45,7 +45,7 @@ const PROMPT_CONTEXT = `The nodes run in Kubernetes pods, so there are no shell 
 status, its events (newest first), its volume claims, and what changed in its pod template and ConfigMaps since they last ran well. For a crash loop, read the
 log with \`previous=true\`. Wait while Kubernetes is starting or replacing a pod.
 <!-- repair -->
-Repair pods with an action, whose target is the node, or else with a change whose object is "kind/name". A pod without a controller is left to a person.
+Repair pods with an action, whose target is the node, or else with a change whose object is "kind/name". A pod without a controller is never changed or replaced, but the objects that it uses can be.
 A field is such as spec.template.spec.containers[web].env[MODE].value or spec.ports[0].targetPort. Broken pods are replaced for you, so add restart-rollout only if ready pods
 must reread a ConfigMap. You may patch resources, env, ports, probes (also type and headers), the rollout strategy (for Recreate, set all of spec.strategy),
 enableServiceLinks, DNS options, anti-affinity and spread, and mount a new emptyDir, but not over or under a data, Secret or host mount. Two approvers are needed

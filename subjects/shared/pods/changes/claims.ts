@@ -1,8 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { KubernetesObject, V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import type { KubernetesObject, V1PersistentVolumeClaim, V1Pod } from '@kubernetes/client-node';
 import { diffFields } from '../../../../src/kubernetes/fields.js';
-import { KubernetesError, sendJson } from '../../../../src/kubernetes/objects.js';
+import { KubernetesError, listObjects, sendJson } from '../../../../src/kubernetes/objects.js';
 import { forbid, type Refusal, reject } from '../../../../src/policy/changes/refusal.js';
+import { listClaimNames } from '../compare/references.js';
+import { buildPath } from '../observe/objects.js';
 import { type ChangeContext, CONFLICT, refuse, writeObject } from '../repair/patch.js';
 import { formatObject, getObjectPath, getTypeFields, type ObjectRef, readLive } from './kinds.js';
 
@@ -21,9 +23,28 @@ const wasNeverBound = ({ metadata, spec, status }: V1PersistentVolumeClaim): boo
 export function checkReplacement(ref: ObjectRef, claim: KubernetesObject, desired: KubernetesObject): Refusal | null {
   if (ref.kind !== 'persistentvolumeclaim') return reject('only a persistentvolumeclaim can be replaced');
   if (!wasNeverBound(claim)) return forbid(`${formatObject(ref)} has had a volume, which may hold data`);
+  const pod = claim.metadata?.ownerReferences?.find(({ kind, controller }) => kind === 'Pod' && controller);
+  if (pod)
+    return forbid(
+      `Kubernetes creates ${formatObject(ref)} from an ephemeral volume of pod ${pod.name}, so the volume's template must change`,
+    );
   const barred = diffFields(claim, desired).find(({ path }) => !REPLACEABLE_FIELD.test(path));
   return barred
     ? reject(`${barred.path} must stay as it is: only the storage class, access modes, volume mode and size can change`)
+    : null;
+}
+
+/**
+ * Kubernetes does not finish deleting a claim while a pod that names it has a node, even one that never started or has
+ * ended. A pod that sets `nodeName` has one although its claim is not bound.
+ *
+ * @throws KubernetesError
+ */
+export async function explainHeldClaim({ client, namespace, signal }: ChangeContext, ref: ObjectRef) {
+  const pods = await listObjects<V1Pod>(client, buildPath(namespace, 'pods'), signal);
+  const pod = pods.find((one) => one.spec?.nodeName && listClaimNames(one).includes(ref.name));
+  return pod
+    ? `pod ${pod.metadata?.name} is assigned to a node, so Kubernetes would not delete ${formatObject(ref)} before it. Create a volume that matches the claim, or replace the pod and the claim together`
     : null;
 }
 
@@ -60,10 +81,12 @@ export async function replaceClaim(
   claims: { readonly old: KubernetesObject; readonly created: KubernetesObject },
 ): Promise<void> {
   if (!wasNeverBound(claims.old)) refuse(`${formatObject(ref)} has been given a volume meanwhile`);
+  const held = await explainHeldClaim(context, ref);
+  if (held) refuse(held);
   await tryReplacement(context, ref, claims);
   await deleteClaim(context, ref, claims.old);
   try {
-    // A finalizer keeps the claim until a controller has seen that no running pod uses it.
+    // A finalizer keeps the claim until a controller has seen that no pod on a node uses it.
     for (let polls = 0; polls < DELETION_POLLS && (await readLive(context, ref)); polls += 1)
       await pause(DELETION_POLL_MS);
     await writeObject(context, getObjectPath(context.namespace, ref), null, claims.created);

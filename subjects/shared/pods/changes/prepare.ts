@@ -11,7 +11,7 @@ import type { StoredChange } from '../observe/memory.js';
 import { findManagingTool, findOwner } from '../observe/objects.js';
 import { FORBIDDEN } from '../repair/patch.js';
 import { checkDifference } from './allowed.js';
-import { checkReplacement, toNewClaim, tryReplacement } from './claims.js';
+import { checkReplacement, explainHeldClaim, toNewClaim, tryReplacement } from './claims.js';
 import { buildDesired } from './desired.js';
 import { getVersion, hashValue, listEdits } from './edits.js';
 import { checkEffect, findEffects } from './effects.js';
@@ -101,6 +101,8 @@ async function tryChange(
     return advise(`no workload of the step's \`service\` uses ${formatObject(ref)} in ${request.namespace}`);
   try {
     if (change.kind !== 'replace-claim' || !current) return { after: await survey.dryRun(desired), obstacle: null };
+    const held = await explainHeldClaim(request, ref);
+    if (held) return advise(held);
     await tryReplacement(request, ref, { old: current, created: toNewClaim(desired) });
     return { after: desired, obstacle: null };
   } catch (error) {
@@ -163,12 +165,18 @@ function nameOwner({ metadata }: KubernetesObject): string | undefined {
 }
 
 function listRemarks({ name, apply, addsCode, reach }: ObjectSite, users: readonly ObjectUser[]): readonly string[] {
-  const lost = describeEmptyDirs(users.flatMap(({ workload }) => workload.pods));
+  const controlled = users.filter(({ workload }) => workload.kind !== 'pod');
+  const bare = users.flatMap(({ workload }) => (workload.kind === 'pod' ? workload.name : []));
+  const isConfigMap = name.startsWith('configmap/');
+  const lost = describeEmptyDirs(controlled.flatMap(({ workload }) => workload.pods));
   const loss = lost ? `, which erases ${lost}` : '';
   return [
     ...(apply?.rollout ? [`the pods of ${apply.workload} are replaced${loss}`] : []),
     ...(lost && apply?.scalesDownTo !== undefined ? [`pods are removed${loss}`] : []),
-    ...(name.startsWith('configmap/') ? [`broken pods that use it are replaced${loss}`] : []),
+    ...(isConfigMap && (controlled.length > 0 || bare.length === 0)
+      ? [`broken pods that use it are replaced${loss}`]
+      : []),
+    ...(isConfigMap ? bare.map((pod) => `pod ${pod} has no controller, so it is not replaced`) : []),
     ...(addsCode ? ['this change adds an image or text that the pods will run, so it needs two approvers'] : []),
     ...(reach ? [`this change ${reach}, so it needs two approvers`] : []),
   ];

@@ -1,14 +1,16 @@
-import type { KubernetesObject, V1LabelSelector } from '@kubernetes/client-node';
+import type { KubernetesObject, V1LabelSelector, V1Pod } from '@kubernetes/client-node';
 import { getField } from '../../../../src/kubernetes/fields.js';
+import { getObject, ignoreMissing } from '../../../../src/kubernetes/objects.js';
+import { asTemplate } from '../bare-pods.js';
 import { getScaled } from '../compare/read.js';
 import { isBehind, selects } from '../compare/references.js';
 import { formatWorkload } from '../lookup.js';
 import { listConfigMapNames } from '../observe/config-maps.js';
 import { getHealthyObject } from '../observe/memory.js';
-import type { WorkloadObject } from '../observe/objects.js';
+import { buildPath, type WorkloadObject } from '../observe/objects.js';
 import type { ChangeContext } from '../repair/patch.js';
 import type { Workload } from '../state.js';
-import { formatObject, type ObjectRef, parseObjectName, readLive } from './kinds.js';
+import { formatObject, type ObjectRef, readLive } from './kinds.js';
 
 export interface ObjectUser {
   readonly workload: Workload;
@@ -25,13 +27,18 @@ export async function listUsers(
 ): Promise<readonly ObjectUser[]> {
   const memory = await context.memory.reload();
   const found = workloads.map(async (workload) => {
-    const own = parseObjectName(formatWorkload(workload));
-    const definition = own && (await readLive<WorkloadObject>(context, own));
+    const definition = await readDefinition(context, workload);
     const healthy = getHealthyObject(memory, formatWorkload(workload), formatObject(ref));
     const user = definition && { workload, definition, healthy };
     return user && [live, healthy].some((object) => uses(user, ref, object ?? {})) ? user : [];
   });
   return (await Promise.all(found)).flat();
+}
+
+async function readDefinition(context: ChangeContext, { kind, name }: Workload): Promise<WorkloadObject | null> {
+  if (kind !== 'pod') return readLive<WorkloadObject>(context, { kind, name });
+  const { client, namespace, signal } = context;
+  return getObject<V1Pod>(client, buildPath(namespace, 'pods', name), signal).then(asTemplate, ignoreMissing);
 }
 
 function uses({ workload, definition }: ObjectUser, { kind, name }: ObjectRef, object: KubernetesObject): boolean {

@@ -12,6 +12,7 @@ import type { KeyedHash } from '../../../../src/drift/snapshot/keyed-hash.js';
 import { omitDefaults } from '../../../../src/kubernetes/defaults.js';
 import { KubernetesError } from '../../../../src/kubernetes/objects.js';
 import type { ReadOptions } from '../../../../src/kubernetes/reader.js';
+import { asTemplate } from '../bare-pods.js';
 import { listConfigMapNames } from '../observe/config-maps.js';
 import type { ObjectSnapshot } from '../observe/memory.js';
 import type { WorkloadObject } from '../observe/objects.js';
@@ -66,12 +67,6 @@ export async function readObjects(
   const copies = [...live].map(([name, one]) => [name, one && copyObject(trim(name, one), hash)]);
   return { at, objects: Object.fromEntries(copies), unread, upstreams, keyId: hash(''), live, used };
 }
-
-/** A pod without a controller is its own template. */
-const asTemplate = ({ metadata, spec }: V1Pod): WorkloadObject => ({
-  metadata,
-  spec: { selector: { matchLabels: metadata?.labels }, template: { metadata, spec: omitDefaults(spec) } },
-});
 
 function trim(name: string, object: KubernetesObject): KubernetesObject {
   // Kubernetes names the token volume anew whenever a pod is created.

@@ -4,7 +4,7 @@ import { protectBarePods } from '../../../../subjects/shared/pods/bare-pods.js';
 import { POD_ACTIONS } from '../../../../subjects/shared/pods/names.js';
 import { openInPods } from '../../../../subjects/shared/pods/open.js';
 import { crashing, MockCluster, NOW_MS, OUT_OF_MEMORY, type PodOptions } from './mock-cluster.js';
-import { createDeps, diagnose, listViolations } from './pod-subject.js';
+import { createDeps, decide, diagnose, listViolations } from './pod-subject.js';
 
 async function openClock(options: PodOptions, now = () => NOW_MS) {
   const cluster = new MockCluster({ clock: { ...options, metadata: { ownerReferences: [] } } });
@@ -31,6 +31,18 @@ describe('a pod without a controller', () => {
     const state = await open.observer.observe('placement');
     const verdict = open.subject.actions.find((one) => one.name === name)?.precondition(state, 'clock');
     expect(JSON.stringify(verdict)).toMatch(/"no".*never removes pod clock.*not temporary/);
+  });
+
+  it('can have its ConfigMap changed, and is not said to be replaced', async () => {
+    const { open, cluster } = await openClock(crashing());
+    const edits = [{ field: 'data[app.conf]', old: 'workers 4', value: 'workers 2' }];
+    const { kind, step, call } = await decide(open, 'clock', { kind: 'patch-object', object: 'configmap/conf', edits });
+    expect([kind, step.change.diff.filter((line) => line.includes('replaced'))]).toEqual([
+      'needs-approval',
+      ['pod clock has no controller, so it is not replaced'],
+    ]);
+    expect((await open.observer.http(call)).status).toBe(200);
+    expect(cluster.writes.map(({ path }) => path)).toEqual([expect.stringContaining('/configmaps/conf')]);
   });
 
   it('is never sent an eviction, although other pods are', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { KubernetesRequest } from '../../../../src/kubernetes/client.js';
 import { EMPTY_AUTHORITY, getTwoApproverReason } from '../../../../src/policy/authority.js';
-import { applyPatch, buildTemplate, MockCluster } from './mock-cluster.js';
+import { applyPatch, buildTemplate, MockCluster, type PodOptions } from './mock-cluster.js';
 import { decide, openWeb } from './pod-subject.js';
 
 const PENDING = {
@@ -25,8 +25,9 @@ class ClaimCluster extends MockCluster {
 
   override async request(request: KubernetesRequest) {
     const { method = 'GET', path, body } = request;
-    if (!path.includes('/persistentvolumeclaims')) return super.request(request);
     const reply = (status: number, object: unknown) => ({ status, body: JSON.stringify(object ?? {}), node: null });
+    if (/\/pods\?limit=\d+$/.test(path)) return reply(200, { items: [...this.pods.values()] });
+    if (!path.includes('/persistentvolumeclaims')) return super.request(request);
     if (method === 'GET') return reply(this.claim ? 200 : 404, this.claim);
     if (this.writeStatus !== 200) return reply(this.writeStatus, { message: 'denied' });
     if (method === 'POST' && this.claim) return reply(409, { message: 'exists' });
@@ -87,9 +88,54 @@ describe('a claim that was never bound', () => {
     expect((await plan(edit('replace-claim', field, 'other'))).kind).toBe('forbidden'),
   );
 
+  it("is not replaced if Kubernetes creates it from a pod's ephemeral volume", async () => {
+    const ownerReferences = [{ kind: 'Pod', name: 'web-0', controller: true }];
+    const claim = { ...PENDING, metadata: { ...PENDING.metadata, ownerReferences } };
+    const { code, reason, cluster } = await plan(REPLACE, { claim });
+    expect([code, reason, cluster.writes]).toEqual(['MEDIC_POLICY_FORBIDDEN', expect.stringMatching(/ephemeral/), []]);
+  });
+
   it('stays if it was bound after the approval', async () => {
     const { cluster, run } = await plan(REPLACE);
     cluster.claim = { ...PENDING, status: BOUND.status };
+    expect([await run(), cluster.writes]).toEqual([409, []]);
+  });
+});
+
+describe('the claim of a pod without a controller', () => {
+  const mounting = (claimName: string, nodeName?: string) => ({
+    metadata: { ownerReferences: [] },
+    spec: { nodeName, volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] },
+  });
+
+  async function planForPod(pods: Readonly<Record<string, PodOptions>>) {
+    const cluster = new ClaimCluster(pods);
+    const open = await openWeb(cluster, { workloads: ['pod/clock'], minUp: 0 });
+    const decision = await decide(open, 'clock', REPLACE);
+    return { cluster, ...decision, run: async () => (await open.observer.http(decision.call)).status };
+  }
+
+  it('is replaced, and the pod is left alone', async () => {
+    const { cluster, kind, run } = await planForPod({ clock: mounting('data'), other: mounting('logs', 'node-1') });
+    expect([kind, await run()]).toEqual(['needs-approval', 200]);
+    expect(cluster.writes.map(({ method, path }) => `${method} ${path.split(/[/?]/)[5]}`)).toEqual([
+      'DELETE persistentvolumeclaims',
+      'POST persistentvolumeclaims',
+    ]);
+  });
+
+  it.each([
+    ['the pod mounts another', { clock: mounting('logs') }, /no workload/],
+    ['the pod has a node', { clock: mounting('data', 'node-1') }, /pod clock is assigned to a node/],
+    ['another pod has', { clock: mounting('data'), job: mounting('data', 'node-1') }, /pod job is assigned to a node/],
+  ])('is left to a person if %s', async (_, pods, why) => {
+    const { cluster, code, reason } = await planForPod(pods);
+    expect([code, reason, cluster.writes]).toEqual(['MEDIC_POLICY_FORBIDDEN', expect.stringMatching(why), []]);
+  });
+
+  it('stays if the pod was given a node after the approval', async () => {
+    const { cluster, run } = await planForPod({ clock: mounting('data') });
+    cluster.setPods({ clock: mounting('data', 'node-1') });
     expect([await run(), cluster.writes]).toEqual([409, []]);
   });
 });
