@@ -78,6 +78,9 @@ export async function findChangeScope(
   const sharesHost = ({ configuredHosts = [] }: SubjectContext) =>
     configuredHosts.some((host) => ownHosts.has(host.toLowerCase()));
   const neighbours = toNames(others.filter(sharesHost).map(({ subject }) => subject.name));
+  const namespaces = violations.flatMap((one) => findNamedWorkload(one)?.namespace ?? []);
+  const isElsewhere = ({ namespace }: SubjectContext) =>
+    namespace !== undefined && namespaces.length > 0 && !namespaces.includes(namespace);
   return {
     services: [...new Set([...ownServices, ...services, ...neighbours])],
     hosts: [...new Set([...ownHosts, ...hosts])],
@@ -87,7 +90,10 @@ export async function findChangeScope(
       if (ownServices.has(service)) return 'own';
       // A change that names no host may be on any of its service's.
       if (services.has(service) || (host ? ownHosts.has(host) : neighbours.has(service))) return 'related';
-      if (!findVisibleService(contexts, from, service)) return 'undeclared';
+      const other = findVisibleService(contexts, from, service);
+      if (!other) return 'undeclared';
+      // A release in another namespace may be that of an unknown dependency. Medic's repair there has its own ticket.
+      if (change.ticket && isElsewhere(other)) return null;
       return isImplicitSubject(from) && change.kind !== 'restart' ? 'distant' : null;
     },
   };

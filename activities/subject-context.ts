@@ -25,6 +25,8 @@ export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly otherHosts?: HostAccess;
   /** The names and addresses of the service's hosts in medic.yaml, including those that Medic cannot log in to. */
   readonly configuredHosts?: readonly string[];
+  /** The Kubernetes namespace of a declared service's pods. */
+  readonly namespace?: string;
   /** The table of commands, with the entries of the team and the pack. Defaults to the shipped one. */
   readonly commands?: CommandTable;
   /** Set for one query, by `allowConfiguredNames`. */

@@ -300,6 +300,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
       learning: { type: type.name, folder },
       readHostFiles: (access, host) => hostIndexes.read(access, host),
       configuredHosts: config?.hosts.flatMap(({ name, address }) => [name, address]),
+      namespace: config?.kubernetes?.namespace,
       machines: new Map(config?.hosts.map((host) => [host.name, getMachineAddress(host)])),
       physicalMachines: mapPhysicalMachines(config?.hosts ?? []),
       kind: `${type.name} ${config?.use ?? 'none'}`,

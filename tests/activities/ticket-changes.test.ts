@@ -43,7 +43,7 @@ const subjectContexts = new Map([
   openService('mysql', ['db-1']),
   openService('haproxy', ['lb-1'], {}, ['shop']),
   openService('links', ['web-1']),
-  openService('wiki', ['wiki-1']),
+  openService('wiki', ['wiki-1'], { namespace: 'docs' }),
   openService('payroll', ['hr-1', 'web-2'], { isPrivate: true }),
   openService('preview', ['wiki-1'], { environment: 'staging' }),
   openService('alerts.production', []),
@@ -226,6 +226,18 @@ describe("a ticket's changes", () => {
       'flags: gift-notes on (reported)',
       'mysql: upgraded',
     ]);
+  });
+
+  it.each([
+    ['docs', ['wiki: upgraded', 'wiki: rolled back (for wiki/1)']],
+    ['checkout', ['wiki: upgraded']],
+  ])("have Medic's repair of a workload only for an alert in its namespace, here %s", async (namespace, lines) => {
+    const { listLines } = await openEstate([
+      { service: 'wiki', summary: 'upgraded', at: minutesBefore(20) },
+      { service: 'wiki', kind: 'rollout', summary: 'rolled back', ticket: ticketId('wiki', 1) },
+    ]);
+    const violations = [{ ...violation('alert:Errors', null), alert: { labels: { namespace } } }];
+    expect(await listLines({ ticket: ticketId('alerts.production', 1), violations })).toEqual(lines);
   });
 
   it("join a release on every host, the pipeline's report of it, and the restarts that follow", async () => {

@@ -31,7 +31,7 @@ export function compareObject(name: string, before: ObjectSnapshot, reading: Obj
   if (!old || !current) {
     const describe = (one: KubernetesObject | null) => one && (show(getField(one, 'spec')) ?? 'present');
     const values = { healthy: describe(old), current: describe(current) };
-    return old === current ? [] : [{ ...common, name, ...values, ...findWriter(live) }];
+    return old === current ? [] : [{ ...common, name, ...values, ...findWriter(live, '') }];
   }
   return listFieldChanges(name, old, reading)
     .filter((one) => before.keyId === reading.keyId || show(one.before) !== show(one.after) || !hasHiddenValue(one))

@@ -3,8 +3,8 @@ import { type Difference, parseObjectFact } from '../../../../src/domain/drift/c
 import { type Instant, msBetween } from '../../../../src/domain/ids.js';
 import { listNames } from '../../../../src/drift/seen/describe-edits.js';
 import type { LogSeen, SeenChange } from '../../../../src/evidence/seen-changes.js';
-import { parseFieldPath } from '../../../../src/kubernetes/fields.js';
-import { findWriter } from '../../../../src/kubernetes/managed-fields.js';
+import { diffFields, parseFieldPath } from '../../../../src/kubernetes/fields.js';
+import { findWriter, type Writer } from '../../../../src/kubernetes/managed-fields.js';
 import type { ObjectSnapshot, PodMemoryStore } from '../observe/memory.js';
 import { findManagingTool } from '../observe/objects.js';
 import { compareObject } from './differences.js';
@@ -52,13 +52,14 @@ function listEdit(name: string, before: ObjectSnapshot, reading: ObjectReading, 
   const differences = (compareObject(name, before, reading) ?? []).filter(
     (one) => !/^(metadata|spec\.template)\b/.test(getField(one)),
   );
-  const [first] = differences.toSorted((a, b) => (b.changedAt ?? '').localeCompare(a.changedAt ?? ''));
   // Kustomize gives each version of a ConfigMap a new name, and removes the old one.
-  if (!first || (!reading.used.has(name) && /^(configmap|secret)\//.test(name))) return [];
-  const { uid, generation, resourceVersion } = reading.live.get(name)?.metadata ?? {};
+  if (differences.length === 0 || (!reading.used.has(name) && /^(configmap|secret)\//.test(name))) return [];
+  const live = reading.live.get(name) ?? {};
+  const { uid, generation, resourceVersion } = live.metadata ?? {};
   const summary = `${name} ${describe(name, differences)}`;
   const version = uid ? `${uid} ${generation ?? resourceVersion}` : since;
-  return [{ ...findTime(first, reading, since), key: `${version} ${summary}`, kind: 'edit', summary, series: name }];
+  const time = findTime(findWriter(live, ...differences.map(getField)), reading, since);
+  return [{ ...time, key: `${version} ${summary}`, kind: 'edit', summary, series: name }];
 }
 
 const getField = ({ name }: Difference): string => parseObjectFact(name).field ?? '';
@@ -78,7 +79,7 @@ function describe(name: string, differences: readonly Difference[]): string {
 }
 
 function findTime(
-  { changedAt, changedBy }: Pick<Difference, 'changedAt' | 'changedBy'>,
+  { changedAt, changedBy }: Writer,
   reading: ObjectReading,
   since: Instant | undefined,
 ): Pick<SeenChange, 'at' | 'notBefore' | 'changedBy'> {
@@ -97,7 +98,10 @@ function listUpgrade(name: string, before: ObjectSnapshot, reading: ObjectReadin
     return chart && version ? `${chart} (${version})` : chart;
   });
   if (!previousRevision || !revision || previousRevision === revision) return [];
-  const { at, notBefore } = findTime(findWriter(live, 'metadata.labels'), reading, since);
+  const labels = diffFields(before.objects[name], reading.objects[name])
+    .map(({ path }) => path)
+    .filter((path) => /^metadata\.labels\[(helm\.sh\/chart|app\.kubernetes\.io\/version)\]$/.test(path));
+  const { at, notBefore } = findTime(findWriter(live, ...labels), reading, since);
   const summary = `${tool}: chart ${previousRevision} -> ${revision}`;
   // The workloads of one release are written within moments of each other.
   const key = `${summary} ${at.slice(0, 'YYYY-MM-DDTHH:MM'.length)}`;

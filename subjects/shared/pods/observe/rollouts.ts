@@ -1,6 +1,7 @@
 import { instant } from '../../../../src/domain/ids.js';
 import type { SeenChange } from '../../../../src/evidence/seen-changes.js';
-import { findWriter } from '../../../../src/kubernetes/managed-fields.js';
+import { diffFields } from '../../../../src/kubernetes/fields.js';
+import { findWriter, type Writer } from '../../../../src/kubernetes/managed-fields.js';
 import type { Reconciler } from '../../../../src/kubernetes/reconciler.js';
 import type { WorkloadObject, WorkloadRef } from './objects.js';
 import { diffTemplates, type Revision, type RevisionHistory } from './revisions.js';
@@ -24,7 +25,7 @@ export function listRollouts(history: WorkloadHistory, nowMs: number, lastReadMs
   return revisions.all.flatMap((revision, index): SeenChange | [] => {
     const time = revision.number > 1 && findTime(history, index, { nowMs, lastReadMs });
     if (!time || nowMs - Date.parse(time.at) > MAX_AGE_MS) return [];
-    const previous = revisions.all.find(({ number }) => number === revision.number - 1);
+    const previous = findPrevious(history, revision);
     const fields = previous ? diffTemplates(previous.template, revision.template) : [];
     const isRestart = fields.length > 0 && fields.every(({ path }) => /restarted-?at$/i.test(path));
     const shown = fields.slice(0, MAX_FIELDS).map(({ text }) => text.replace(/^spec\./, ''));
@@ -37,10 +38,23 @@ export function listRollouts(history: WorkloadHistory, nowMs: number, lastReadMs
       summary: `${kind}/${name} ${isRestart ? 'was restarted' : rollout}`,
       revision: String(revision.number),
       previousRevision: String(revision.number - 1),
-      changedBy: isCurrent(history, revision) ? findWriter(object, 'spec.template').changedBy : undefined,
+      changedBy: findAuthor(history, revision).changedBy,
       series: `${kind}/${name} ${revision.name}`,
     };
   });
+}
+
+const findPrevious = ({ revisions }: WorkloadHistory, revision: Revision): Revision | undefined =>
+  revisions.all.find(({ number }) => number === revision.number - 1);
+
+/** Only the fields that the current revision set show who made it. The rest of the template has its earlier owners. */
+function findAuthor(history: WorkloadHistory, revision: Revision): Writer {
+  const previous = findPrevious(history, revision);
+  if (!previous || !isCurrent(history, revision)) return {};
+  const set = diffFields(previous.template, revision.template, 'spec.template').filter(
+    ({ after }) => after !== undefined,
+  );
+  return findWriter(history.object, ...set.map(({ path }) => path));
 }
 
 /** The workload may have been read a moment before its revisions. */
@@ -48,7 +62,7 @@ const isCurrent = ({ object, revisions }: WorkloadHistory, { name, number }: Rev
   revisions.current === name &&
   Number(object.metadata?.annotations?.['deployment.kubernetes.io/revision'] ?? number) === number;
 
-/** A template that returns, as in a rollback, has no time of its own. Only the latest write to the workload has one. */
+/** A template that returns, as in a rollback, has no time of its own. Only its author's latest write has one. */
 function findTime(
   history: WorkloadHistory,
   index: number,
@@ -62,7 +76,7 @@ function findTime(
   if (!hasReturned(index) && (history.kind === 'deployment' || !hasReturned(index + 1)))
     return { at: instant(revision.createdAtMs) };
   if (!isCurrent(history, revision)) return null;
-  const { changedAt } = findWriter(history.object, 'spec.template');
+  const { changedAt } = findAuthor(history, revision);
   if (lastReadMs !== undefined)
     return changedAt ? { at: changedAt } : { at: instant(nowMs), notBefore: instant(lastReadMs) };
   const newestMs = Math.max(...all.map(({ createdAtMs }) => createdAtMs));

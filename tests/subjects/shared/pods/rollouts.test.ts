@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../../src/domain/ids.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import type { SeenChange } from '../../../../src/evidence/seen-changes.js';
@@ -18,8 +18,14 @@ const revision = (number: number, image: string, ageSeconds: number, wasRenumber
 const buildHistory = (all: ReturnType<typeof revision>[], metadata: object = {}): WorkloadHistory => ({
   kind: 'deployment',
   name: 'web',
-  object: { metadata },
+  object: { metadata, spec: { template: all[0]?.template } },
   revisions: { all, current: all[0]?.name },
+});
+const app = (fields: object) => ({ 'f:containers': { 'k:{"name":"app"}': fields } });
+const owning = (manager: string, ageSeconds: number, spec: object) => ({
+  manager,
+  time: ago(ageSeconds),
+  fieldsV1: { 'f:spec': { 'f:template': { 'f:spec': spec } } },
 });
 
 it('lists a rollout with what it changed, but neither the first revision nor an old one', () => {
@@ -36,12 +42,59 @@ it('lists a rollout with what it changed, but neither the first revision nor an 
 });
 
 it('dates a rollback by the write to the workload, not by its old revision', () => {
-  const managedFields = [{ manager: 'medic', time: ago(3), fieldsV1: { 'f:spec': { 'f:template': {} } } }];
+  const managedFields = [
+    owning('medic', 3, app({ 'f:image': {}, 'f:env': { 'k:{"name":"KEY"}': { 'f:value': {} } } })),
+  ];
   const history = buildHistory([revision(3, 'app:1', 900, true), revision(2, 'app:2', 60)], { managedFields });
   expect(listRollouts(history, NOW_MS, NOW_MS - 5_000)).toMatchObject([
     { revision: '3', at: ago(3), changedBy: 'medic' },
     { revision: '2', at: ago(60), changedBy: undefined },
   ]);
+});
+
+describe('the author of a rollout', () => {
+  const [http, admin] = [{ containerPort: 80 }, { containerPort: 81 }];
+  const applied = owning('kubectl', 900, app({ 'f:name': {}, 'f:ports': { 'k:{"containerPort":80}': {} } }));
+  const setImage = (manager: string) => owning(manager, 3, app({ 'f:image': {} }));
+
+  function readRollout(before: object, after: object, managedFields: readonly object[], hasReturned = false) {
+    const [previous, template] = [buildTemplate(before), buildTemplate(after)];
+    const all = [
+      { ...revision(3, 'new', hasReturned ? 900 : 3, hasReturned), template },
+      { ...revision(2, 'old', 60), template: previous },
+    ];
+    return listRollouts(buildHistory(all, { managedFields }), NOW_MS, NOW_MS - 5_000)[0];
+  }
+
+  it.each([
+    ['a field', { workingDir: '/srv' }, {}],
+    ['a variable', { env: [{ name: 'A' }, { name: 'B' }] }, { env: [{ name: 'A' }] }],
+    ['an item without a name', { ports: [http, admin] }, { ports: [http] }],
+  ])('is unknown if it only removed %s', (_, before, after) => {
+    expect(readRollout(before, after, [applied])).toMatchObject({ at: ago(3), changedBy: undefined });
+  });
+
+  it('is whoever set what changed, although another program wrote to the template later', () => {
+    const managedFields = [{ ...applied, time: ago(1) }, setImage('ci')];
+    expect(readRollout({ workingDir: '/srv' }, { image: 'app:2' }, managedFields)?.changedBy).toBe('ci');
+  });
+
+  it('is unknown if two programs have set the same value', () => {
+    expect(readRollout({}, { image: 'app:2' }, [setImage('ci'), setImage('helm')])?.changedBy).toBeUndefined();
+  });
+
+  it("does not date a rollback that only removed a field by another program's write", () => {
+    expect(readRollout({ workingDir: '/srv' }, {}, [applied], true)).toMatchObject({
+      at: ago(0),
+      notBefore: ago(5),
+      changedBy: undefined,
+    });
+  });
+});
+
+it('gives no time to a rollback that has no author, and that Medic did not watch', () => {
+  const history = buildHistory([revision(3, 'app:1', 900, true), revision(2, 'app:2', 60)]);
+  expect(listRollouts(history, NOW_MS)).toMatchObject([{ revision: '2' }]);
 });
 
 it('lists the syncs that changed the revision', () => {
