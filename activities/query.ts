@@ -247,7 +247,7 @@ function finishResponse({ owner, residents, advice }: Route, call: Call, answer:
 
 export type QueryResponse = Pick<
   Parameters<typeof describeEvidence>[0],
-  'host' | 'exit' | 'body' | 'says' | 'document' | keyof QueryFailure
+  'host' | 'exit' | 'outcome' | 'body' | 'says' | 'document' | keyof QueryFailure
 >;
 
 type TicketRoute = Route & { readonly own: SubjectContext };
@@ -288,11 +288,11 @@ async function runHttpQuery(deps: QueryDeps, route: TicketRoute, call: HttpCall)
     const { status, body, failure } = await answerChangesQuery({ ...deps, changeLog }, route.own, call);
     return { host: call.api, exit: status, body, failure };
   }
-  const { node, status, body, failure, unavailable, connection } =
+  const { node, status, outcome, body, failure, unavailable, connection } =
     call.api === ESTATE_API
       ? await answerEstateQuery(deps, route, call)
       : await route.owner.observer.http(call, getCancellationSignal(), deps.secrets);
-  return { host: node ?? call.node ?? call.api, exit: status, body, failure, unavailable, connection };
+  return { host: node ?? call.node ?? call.api, exit: status, outcome, body, failure, unavailable, connection };
 }
 
 async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: ShellCall): Promise<QueryResponse> {

@@ -19,6 +19,8 @@ export interface Observation extends QueryFailure {
   /** Exit code or HTTP status, or `null` if there was no response. */
   readonly exit: number | null;
   readonly durationMs: number;
+  /** Shown in place of `exit`. */
+  readonly outcome?: string;
   readonly body: string;
   /** A service-specific, one-line summary of a successful response. Defaults to the response's first line. */
   readonly says?: string;
@@ -106,6 +108,7 @@ function redactCall(call: Call, clean: (text: string) => Redacted): { call: Call
 function summarizeObservation({
   call,
   exit,
+  outcome: given,
   body,
   says,
   failure,
@@ -117,7 +120,7 @@ function summarizeObservation({
   if (call === null) return failure ? `no cluster state: ${failure}` : lines.join(' · ') || firstLine;
   if (exit === null) return `no response: ${failure ?? 'reason unknown'}`;
   if (says !== undefined && !failure) return says;
-  const outcome = call.kind === 'shell' ? `exit ${exit}` : `HTTP ${exit}`;
+  const outcome = given ?? (call.kind === 'shell' ? `exit ${exit}` : `HTTP ${exit}`);
   const failureSuffix = failure ? ` (${failure})` : '';
   // The line count must remain visible when a long first line is truncated.
   const availableChars = MAX_LINE - outcome.length - failureSuffix.length - more.length - 2;

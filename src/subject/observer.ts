@@ -64,6 +64,8 @@ export interface HttpResult extends QueryFailure {
   readonly sent?: false;
   /** The system's code for a request that got no response, such as `ECONNRESET`. */
   readonly code?: string;
+  /** Shown in place of the status, if that is Medic's own and would mislead. */
+  readonly outcome?: string;
   /** The member that responded. */
   readonly node: string | null;
 }

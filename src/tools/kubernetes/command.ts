@@ -21,7 +21,7 @@ const MAX_DETAILED = 5;
 const MAX_FILTERED = 20;
 const MAX_EVENTS = 20;
 
-/** Starts the answer to a search that found nothing. Its status is 404, as the exit code of `grep` would be 1. */
+/** Starts the answer to a search that found nothing. A probe sees the status 404, as it would see `grep` exit with 1. */
 export const NO_MATCH = '(no line matches';
 
 /** One command while it runs. What is in `errors`, `gaps` and `notes` bypasses the filters, as standard error would. */
@@ -57,8 +57,10 @@ export async function runKubectl(
       .join('\n'),
   );
   const failed = errors.at(-1)?.status;
-  const status = failed === 200 ? 502 : (failed ?? (results.every(({ isUnmatched }) => isUnmatched) ? 404 : 200));
-  return { status, body: parts.join('\n\n'), node: null, ...(gaps.length > 0 && { failure: gaps.join('; ') }) };
+  const answer = { body: parts.join('\n\n'), node: null, ...(gaps.length > 0 && { failure: gaps.join('; ') }) };
+  if (failed === undefined && results.every(({ isUnmatched }) => isUnmatched))
+    return { ...answer, status: 404, outcome: 'exit 1' };
+  return { ...answer, status: failed === 200 ? 502 : (failed ?? 200) };
 }
 
 async function attempt<T>({ errors }: Run, work: () => Promise<T>): Promise<T | undefined> {

@@ -85,6 +85,14 @@ describe('a log of 2 MB', () => {
     expect(failure).toContain('are left out');
   });
 
+  it.each([
+    ['grep timeout', 404, expect.stringMatching(/^exit 1: \(no line matches/)],
+    ['grep ERROR', 200, `HTTP 200: ${LOG[0]}`],
+  ])('shows an HTTP status only if the server sent it, after `%s`', async (filter, exit, line) => {
+    const { ask } = createQueryHelpers({ kubernetes: getSettings() });
+    expect(await ask(buildKubectlQuery(`-n shop logs maps | ${filter}`))).toMatchObject({ exit, line });
+  });
+
   it('has no match for a part of a known secret', async () => {
     expect(await kubectl('logs maps | grep "out of"', ['out of date'])).toMatchObject({
       status: 404,
