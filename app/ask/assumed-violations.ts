@@ -1,5 +1,5 @@
 import { instant, type Target } from '../../src/domain/ids.js';
-import { fingerprint, type Violation } from '../../src/domain/monitor/violation.js';
+import { ASSUMED_SUFFIX, fingerprint, type Violation } from '../../src/domain/monitor/violation.js';
 import type { ServiceDefinition } from '../../src/subject/definition.js';
 
 const WORD = /[\p{L}\p{N}][\p{L}\p{N}._:-]*/gu;
@@ -37,7 +37,6 @@ export function buildAssumedViolations<P>(
   const { check } = matchedAlias;
   const message = `a user asked: ${text}`;
   const since = instant(Date.now());
-  return [
-    { invariant: check, fingerprint: fingerprint(name, check, target), target, severity: 'medium', message, since },
-  ];
+  const id = fingerprint(name, check, target) + ASSUMED_SUFFIX;
+  return [{ invariant: check, fingerprint: id, target, severity: 'medium', message, since }];
 }

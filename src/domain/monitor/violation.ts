@@ -29,6 +29,11 @@ export const ALERT_PREFIX = 'alert:';
 /** Checks whether a violation comes from an external alert, and not from one of Medic's health checks. */
 export const isAlert = ({ invariant }: Violation): boolean => invariant.startsWith(ALERT_PREFIX);
 
+/** Ends the fingerprint of a check that did not fail, and only tells the rules where to start on a person's question. */
+export const ASSUMED_SUFFIX = ':(asked)';
+
+export const isAssumed = ({ fingerprint }: Violation): boolean => fingerprint.endsWith(ASSUMED_SUFFIX);
+
 /** Returns the Kubernetes namespace or object that an alert or a question is about. */
 export const findNamedWorkload = ({ workload, alert }: Violation): Workload | null =>
   workload ?? readWorkload(alert?.labels ?? {});

@@ -7,7 +7,7 @@ import { getDescribedService } from '../../domain/diagnosis/query.js';
 import type { OtherTicket, PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { KNOWLEDGE_API, RUNBOOK_VERDICTS } from '../../domain/diagnosis/runbook.js';
 import { formatTodo } from '../../domain/diagnosis/todo.js';
-import { toSymptomId, type Violation } from '../../domain/monitor/violation.js';
+import { isAssumed, toSymptomId, type Violation } from '../../domain/monitor/violation.js';
 import { describeEarlierEpisode } from '../../domain/summary/episodes.js';
 import { isQuestion } from '../../domain/ticket/inquiry.js';
 import type { ToolListing } from '../../subject/queries.js';
@@ -148,9 +148,16 @@ function formatViolations(reasonerInput: ReasonerInput): string[] {
   const format = (one: Violation) =>
     `${hasIds ? `${toSymptomId(one)} ` : ''}${one.severity} ${one.invariant}: ${one.message} (${formatStart(one)})`;
   const passed = violations.filter(({ fingerprint }) => passing.includes(fingerprint));
-  const current = violations.filter((one) => !passed.includes(one) && !findEndOfAlert(one, evidence));
+  const asked = violations.filter(isAssumed);
+  const current = violations.filter(
+    (one) => !isAssumed(one) && !passed.includes(one) && !findEndOfAlert(one, evidence),
+  );
   return [
     formatSection('VIOLATED NOW', current.length === 0 ? ['nothing'] : current.map(format)),
+    formatSection(
+      'ASKED ABOUT, although no check was failing on it',
+      asked.map((one) => `${hasIds ? `${toSymptomId(one)} ` : ''}${one.target}: ${one.message}`),
+    ),
     formatSection(
       'NOT FAILING in the latest cluster state, although it is too early to call them cleared',
       passed.map(format),

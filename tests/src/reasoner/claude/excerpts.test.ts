@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { buildAssumedViolations } from '../../../../app/ask/assumed-violations.js';
 import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
 import { getHeadAndTail } from '../../../../src/domain/text/plain-text.js';
 import { widenExcerpts } from '../../../../src/reasoner/claude/excerpts.js';
@@ -58,6 +59,14 @@ it('lists a symptom that has gone apart from the current ones', () => {
   const input = buildReasonerInput({ violations: violations as never, passing: ['f'] });
   const { observations } = renderReasonerInput(input, { detail: 'excerpts', seenUpTo: 0 });
   expect(observations).toMatch(/^VIOLATED NOW\n- nothing\n\nNOT FAILING.*\n.*it is dark/);
+});
+
+it('does not call a check violated because someone asked about its node', () => {
+  const service = { name: 'web', checkAliases: () => [{ check: 'process-running' }] };
+  const violations = buildAssumedViolations(service, { text: 'why is web-0 slow?', target: 'web-0', clusterState: {} });
+  const { observations } = renderReasonerInput(buildReasonerInput({ violations }), { detail: 'excerpts', seenUpTo: 0 });
+  expect(observations).toMatch(/^VIOLATED NOW\n- nothing\n\nASKED ABOUT.*\n- web-0: a user asked: why is web-0 slow/);
+  expect(observations).not.toContain('process-running');
 });
 
 it('shows a described object whole and unchanged', async () => {
