@@ -8,7 +8,7 @@ import { literal } from '../shell/words.js';
 import { getProgramName } from '../shell/wrappers.js';
 import { getPathAccess } from './restricted-paths.js';
 
-const DATA = 'destroys or rewrites data';
+const DATA = 'can destroy or rewrite data';
 const CREDENTIALS = 'changes accounts or credentials';
 const PRIVILEGE = 'widens privileges, or removes a protection';
 

@@ -36,7 +36,7 @@ function refuseHarm(command: string, found: Classification, rules: Classificatio
     ? findHarm(commands, command, rules.commands)
     : 'the command starts another that Medic cannot see, which may rewrite data';
   if (harm === null) return found;
-  const reason = `${harm}. This is not temporary: an operator must do this manually, and Medic then verifies the result`;
+  const reason = `${harm}. This is not temporary: an operator must do this manually`;
   return { parts: found.parts, worst: { kind: 'forbidden', reason }, code: 'MEDIC_POLICY_FORBIDDEN' };
 }
 
