@@ -79,8 +79,7 @@ function restoreText(
   if (text === undefined || !shown || text.includes('\uFFFD'))
     return failure('it is no longer readable text: set it aside in a plan of its own');
   const lines = text === '' ? [] : text.replace(/\n$/, '').split('\n');
-  const findMaskedLine = indexLines(lines, current?.hash);
-  const exact = stored.map((line) => (isVerbatim(line) ? line : findMaskedLine(line)));
+  const exact = unmaskLines(stored, lines, current?.hash);
   const wanted = stored.map((line, at) => exact[at] ?? dropHiddenComment(line));
   if (!wanted.every((line) => line !== null))
     return failure(
@@ -109,20 +108,29 @@ function restoreText(
 
 const withoutReturn = (line: string): string => line.replace(/\r$/, '');
 
-/** A secret is never stored, so its line must still be in the file, with either line ending. Returns a search for it. */
-function indexLines(lines: readonly string[], hash: KeyedHash | undefined): (stored: string) => string | null {
+/**
+ * Returns the stored lines as they were on the host. A secret is never stored, so its line must still be in the file, with
+ * either line ending. It is `null` otherwise.
+ */
+function unmaskLines(stored: readonly string[], lines: readonly string[], hash: KeyedHash | undefined) {
   const byDigest = new Map<string, string[]>();
   for (const line of new Set(lines.map(withoutReturn).flatMap((one) => [one, `${one}\r`])))
     for (const part of listDigestParts(getDigest(line, hash)))
       byDigest.set(part, [...(byDigest.get(part) ?? []), line]);
-  return (stored) => {
-    const [start = '', ...visible] = withoutDigest(stored).split(MASK);
-    const [part = ''] = listDigestParts(getDigest(stored, hash));
-    const [found, ...others] = (byDigest.get(part) ?? []).filter(
-      (line) => line.startsWith(start) && visible.every((one) => line.includes(one)),
+  const candidates = stored.map((line) => {
+    if (isVerbatim(line)) return [line];
+    const [start = '', ...visible] = withoutDigest(line).split(MASK);
+    const [part = ''] = listDigestParts(getDigest(line, hash));
+    return (byDigest.get(part) ?? []).filter(
+      (one) => one.startsWith(start) && visible.every((text) => one.includes(text.trim())),
     );
-    return others.length === 0 ? (found ?? null) : null;
-  };
+  });
+  // Among thousands of comments, a short digest also fits one that is known to be another line.
+  const placed = new Set(candidates.flatMap((found) => (found.length === 1 ? found.map(withoutReturn) : [])));
+  return candidates.map((found) => {
+    const [line = null, ...others] = found.length > 1 ? found.filter((one) => !placed.has(withoutReturn(one))) : found;
+    return others.length === 0 ? line : null;
+  });
 }
 
 function listPieces(wanted: readonly string[], lines: readonly string[]): RestoredFile['pieces'] {

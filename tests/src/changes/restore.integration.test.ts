@@ -122,7 +122,7 @@ describe('restore-file', () => {
   });
 
   const COMMENTS = Array.from({ length: 1_500 }, (_, at) => `# remark ${at} by Alice\n`).join('');
-  const RESTRICTED = `${COMMENTS}signer marmalade\nport 6379\nworkers 4 # for Alice\n`;
+  const RESTRICTED = `${COMMENTS}# Bob says "do not touch"\nsigner marmalade\nport 6379\nworkers 4 # for Alice\n`;
 
   it.each([
     ['a plain value', RESTRICTED.replace('port 6379', 'port 1'), RESTRICTED],
