@@ -1,11 +1,12 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { listDifferences } from '../../../src/drift/compare/compare.js';
+import { parseComposeFiles } from '../../../src/drift/snapshot/compose-files.js';
 import { openKeyedHash } from '../../../src/drift/snapshot/keyed-hash.js';
 import { listNotices } from '../../../src/drift/snapshot/notices.js';
 import { describeLines } from '../../../src/drift/snapshot/path-facts.js';
 import { Records } from '../../../src/drift/snapshot/records.js';
-import { type KeyedHash, redactLines } from '../../../src/drift/snapshot/secrets.js';
+import { type KeyedHash, redactLines, withoutDigest } from '../../../src/drift/snapshot/secrets.js';
 import type { Snapshot } from '../../../src/drift/snapshot/snapshot.js';
 import { openBaselineStore } from '../../../src/drift/snapshot/store.js';
 import { alignMasks } from '../../../src/drift/snapshot/stored-masks.js';
@@ -77,6 +78,15 @@ it('quotes only the request of a restricted note', () => {
   ];
   const [notice] = listNotices(new Records(`${fields.join('\0')}\0`), []);
   expect(notice?.text).toMatch(/^Do not restart \(/);
+});
+
+it.each([
+  ['-rw-------', 'SIGNER=[redacted]'],
+  ['-rw-r--r--', 'SIGNER=marmalade'],
+])("shows the word in a Compose project's env file of mode %s as %s", (mode, shown) => {
+  const fields = ['compose', '/srv/.env', 'PORT=80\nSIGNER=marmalade\n', 'compose-modes', '/srv/.env', ` ${mode} .env`];
+  const { lines } = parseComposeFiles(new Records(`${fields.join('\0')}\0`), [], ownHash);
+  expect(lines['/srv/.env']?.map(withoutDigest)).toEqual(['PORT=80', shown]);
 });
 
 it('gives the same text another checksum under another key', async () => {
