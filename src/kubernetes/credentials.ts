@@ -108,7 +108,10 @@ async function parseKubeconfig(
 
 /** Returns the current user's `tokenFile`, which kubectl supports but the library ignores. */
 function findTokenFile(text: string, config: KubeConfig): string | undefined {
-  const { users }: { users?: { name: string; user?: { tokenFile?: string } }[] } = parse(text, { logLevel: 'silent' });
+  const { users }: { users?: { name: string; user?: { tokenFile?: string } }[] } = parse(text, {
+    logLevel: 'silent',
+    merge: true,
+  });
   return users?.find(({ name }) => name === config.getCurrentUser()?.name)?.user?.tokenFile;
 }
 

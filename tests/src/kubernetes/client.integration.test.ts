@@ -88,6 +88,16 @@ it("reads a kubeconfig's tokenFile again when it rotates", async () => {
   expect(await getToken(client)).toBe('Bearer second');
 }, 60_000);
 
+it('finds a tokenFile that a user takes from a YAML merge key', async () => {
+  write('token', 'merged\n');
+  const config = `
+clusters: [{ name: test, cluster: { server: 'https://127.0.0.1:${port}', certificate-authority: ${join(TLS, 'ca.pem')} } }]
+users: [{ name: base, user: &base { tokenFile: token } }, { name: test, user: { <<: *base } }]
+contexts: [{ name: test, context: { cluster: test, user: test } }]`;
+  const client = createKubernetesClient({ kubeconfig: { file: write('config', config), context: 'test' } }, {});
+  expect(await getToken(client)).toBe('Bearer merged');
+}, 60_000);
+
 it.each([
   [
     'a plugin that fails',
