@@ -4,7 +4,7 @@ import { splitApplyCommand } from '../../../src/changes/commands.js';
 import { nameVariant } from '../../../src/changes/released-scripts.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 
-export const RELEASES = ['0.2.0', '0.3.0', '0.4.0', '0.5.0'];
+export const RELEASES = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0'];
 
 /** Steps that a release's own `buildHostStep` built, for every kind and variant of change that it had. */
 export function readReleasedSteps(version: string): Step[] {
