@@ -9,7 +9,7 @@ const toEpochS = (atS: number) => Math.floor(START_MS / 1_000 + atS);
 
 /** Recognises a read by its text, and prints what a host with these nodes would. */
 export function answerRead(world: World, nodes: readonly NodeState[], command: string): Output | undefined {
-  const [, mark] = /finish\(\) \{ printf \S+ (\S+);/.exec(command) ?? [];
+  const [, mark] = /\bmark=(\S+) max_log_chars=/.exec(command) ?? [];
   if (mark) return succeed(captureSources(world, nodes, command, mark));
   if (/index_(roots|files)=/.test(command)) return succeed(describeIndex(world, nodes, command));
   if (command.includes('read_startup')) return succeed(describeSnapshot(world, nodes, command));
@@ -32,11 +32,21 @@ export function answerRead(world: World, nodes: readonly NodeState[], command: s
   return undefined;
 }
 
-/** Medic first collects the input of a filter such as `grep`, to redact it. Here, every filter keeps all lines. */
+/**
+ * Medic first collects the input of a filter such as `grep`, and the modes of the files that it reads, to redact them.
+ * Here, every filter keeps all lines, and everyone may read every file.
+ */
 function captureSources(world: World, nodes: readonly NodeState[], command: string, mark: string): string {
+  const paths = nodes.flatMap((node) => Object.values(node.paths));
   const records = [...command.matchAll(/index=(\d+); (.*)/g)].flatMap(([, index, source = '']) => {
-    const text = Buffer.from(answerRead(world, nodes, source)?.text ?? '').toString('base64');
-    return ['whole', 'picked'].map((role) => ['', mark, index, role, 0, '', text, ''].join('\0'));
+    const toRecord = (role: string, name: string, text: string) =>
+      ['', mark, index, role, 0, name, Buffer.from(text).toString('base64'), ''].join('\0');
+    const text = answerRead(world, nodes, source)?.text ?? '';
+    return [
+      toRecord('modes', '', paths.map((path) => `644 ${path}\n`).join('')),
+      toRecord('whole', paths.find((path) => source.includes(path)) ?? '', text),
+      toRecord('picked', '', text),
+    ];
   });
   return `${records.join('')}\0${mark}\0`;
 }
