@@ -229,7 +229,9 @@ describe('an invalid model response', () => {
     const calls = ['attic', 'hall'].map((host) => ({ kind: 'shell', host, command: 'ls' }));
     const responses = [respondWith(buildToolCall('look', { why: 'x', calls })), respondWith(buildQueryCall())];
     const claude = createTestReasoner({ api: await serve(responses) });
-    const violations = [{ severity: 'high', invariant: 'alert:A', message: 'A', details: 'a "long"\ntext' }] as never;
+    const violations = [
+      { severity: 'high', invariant: 'alert:A', fingerprint: 'a', message: 'A', details: 'a "long"\ntext' },
+    ] as never;
     const { nextStep, transcript } = await runTurn(claude, buildReasonerInput({ violations }));
     expect(nextStep).toMatchObject({ calls: [calls[1]] });
     await runTurn(claude, buildReasonerInput({ violations, transcript, turn: 2 }));
