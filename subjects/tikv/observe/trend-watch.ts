@@ -182,9 +182,13 @@ const STOP_MEMORY_WINDOWS = 2;
 /** A killed store keeps its leaders at least this long, because its followers wait for their election timeout. */
 const ELECTION_MS = 8_000;
 
-/** A store that stops again while its last stop is remembered gets no new entry, because it may be in a crash loop. */
+/**
+ * A store that stops again while its last stop is remembered gets no new entry, because it may be in a crash loop. That
+ * includes a stop with leaders: after such a crash, the store leads nothing, and its next one looks graceful.
+ */
 function createDrainedStopWatch(memoryMs: number): (sample: TrendSample) => StartTimes {
   let stops: StartTimes = {};
+  const lastStopAt = new Map<string, Instant>();
   const running = new Map<string, { readonly at: Instant; readonly leaders: number | undefined }>();
   return ({ at, stores }) => {
     const stopped = stores.flatMap(({ name, reach, pd }) => {
@@ -194,7 +198,10 @@ function createDrainedStopWatch(memoryMs: number): (sample: TrendSample) => Star
       if (isRefused) running.delete(name);
       else if (last || doesRespond({ reach })) running.set(name, { at, leaders });
       const wasDrained = last && leaders === 0 && (last.leaders === 0 || msBetween(last.at, at) < ELECTION_MS);
-      return isRefused && wasDrained ? [[name, at] as const] : [];
+      if (!isRefused || !last) return [];
+      const before = lastStopAt.get(name);
+      lastStopAt.set(name, at);
+      return wasDrained && !(before && msBetween(before, at) <= memoryMs) ? [[name, at] as const] : [];
     });
     const kept = Object.entries(stops).filter(([, since]) => msBetween(since, at) <= memoryMs);
     stops = Object.fromEntries([...stopped, ...kept]);

@@ -35,6 +35,7 @@ describe('a store that closes its port', () => {
   it('gets none if it had leaders, if it stops again, or if another store is down', () => {
     expect(listFailing([25, healthy()], [20, stop(6)], [0, stop(0)])).toEqual(['tikv-2']);
     expect(listFailing([65, healthy()], [60, stop(0)], [5, healthy()], [0, stop(0)])).toEqual(['tikv-2']);
+    expect(listFailing([95, healthy()], [90, stop(6)], [5, healthy()], [0, stop(0)])).toEqual(['tikv-2']);
     expect(listFailing([5, healthy()], [0, stop(0, 'tikv-3', stop(0))])).toEqual(['tikv-2', 'tikv-3']);
   });
 });
