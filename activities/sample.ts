@@ -18,6 +18,7 @@ import { getCancellationSignal } from './cancellation.js';
 import {
   listFailingFingerprints,
   listIncompleteChecks,
+  listTicketingChecks,
   listUnknownChecks,
   listViolations,
   observeImpact,
@@ -88,9 +89,10 @@ export function createSampleActivities({
       );
       const repaired = owner === context ? [cause.target] : concern.targets;
       const lingering = [
-        ...listLingeringSymptoms(context, state, { ...concern, targets: repaired }).map(
-          (name) => `the health check \`${name}\` has not passed yet`,
-        ),
+        ...[
+          ...listLingeringSymptoms(context, state, { ...concern, targets: repaired }),
+          ...(withoutRepair ? [] : listFailingServiceChecks(context, state)),
+        ].map((name) => `the health check \`${name}\` has not passed yet`),
         // Prometheus also resolves an alert whose exporter has died.
         ...alerts
           .filter((one) => one.state === 'target-down')
@@ -194,6 +196,12 @@ function listLingeringSymptoms(
   const failing = listFailingFingerprints(subject, state);
   return checks.filter((name) => targets.some((target) => failing.includes(fingerprint(subject.name, name, target))));
 }
+
+/** Such a failure may belong to another ticket. It then does not count against the repair, but leaves it unverified. */
+const listFailingServiceChecks = ({ subject }: SubjectContext, state: unknown): string[] =>
+  listTicketingChecks(subject).flatMap(({ name, provesService, check }) =>
+    provesService && check(state).broken.length > 0 ? name : [],
+  );
 
 function findExit(
   { subject }: SubjectContext,

@@ -41,6 +41,8 @@ export interface HealthCheck<P> {
    * cluster, all violations of those checks join its ticket.
    */
   readonly explains?: readonly string[];
+  /** Set if this check tests what clients get. No repair is verified while it fails, even if another ticket has the failure. */
+  readonly provesService?: true;
   /** Set if the severity comes from a YAML file. Medic then does not raise it during an outage. */
   readonly hasOwnSeverity?: true;
   check(state: P): CheckResult;

@@ -23,6 +23,7 @@ export const regionsServeReadsCheck: TikvCheck = {
     'The stores have failed every read of a sampled region for 20 s, which is longer than an election takes. If Medic gets no answer from the leader, the check has no result.',
   use: 'files',
   needsNetwork: true,
+  provesService: true,
   explains: ['probe-ok', 'clients-served', 'regions-no-pending-peer', 'regions-no-down-peer'],
   check(state) {
     const { reads } = state.health;

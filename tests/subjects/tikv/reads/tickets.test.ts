@@ -1,6 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { MockActivityEnvironment } from '@temporalio/testing';
 import { listViolations } from '../../../../activities/health.js';
+import { createSampleActivities } from '../../../../activities/sample.js';
+import type { SubjectContext } from '../../../../activities/subject-context.js';
 import { correlate } from '../../../../src/domain/dispatch/correlation.js';
+import { ticketId } from '../../../../src/domain/ids.js';
 import { REGIONS_SERVE_READS } from '../../../../subjects/tikv/checks/reads.js';
 import type { TikvState } from '../../../../subjects/tikv/state.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
@@ -55,6 +59,21 @@ describe('failing reads', () => {
 
   it('are not explained by one lost store, whose page would then stand in for theirs', () => {
     expect(listCriticalTickets(withDeadStores(FAILING, 1))).toEqual([[REGIONS_SERVE_READS]]);
+  });
+
+  it("leave another ticket's repair unverified, without counting against it", async () => {
+    const failure = listViolations(PROD, FAILING, AT).map(({ fingerprint }) => fingerprint);
+    const verify = (state: TikvState) => {
+      const context = { subject: PROD, observer: { observe: async () => state } } as unknown as SubjectContext;
+      const { sample } = createSampleActivities({ subjectContexts: new Map([['prod', context]]), now: Date.now });
+      const cause = { class: 'process-dead', target: 'tikv-2' };
+      const concern = { targets: ['tikv-2'], before: failure, elsewhere: failure };
+      return new MockActivityEnvironment().run(() =>
+        sample({ ticket: ticketId('prod', 2), cause, since: AT, concern }),
+      );
+    };
+    expect(await verify(healthy())).toMatchObject({ healthy: 'yes' });
+    expect(await verify(FAILING)).toMatchObject({ healthy: 'unknown', broken: [] });
   });
 
   it('are not looked for in a state that an earlier version saved, which then holds up no recovery', () => {
