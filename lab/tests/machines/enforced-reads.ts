@@ -71,7 +71,8 @@ ip link del side0; ip route flush type blackhole; iptables -F KEPT; iptables -X;
 set -e; exec 2>&1
 install -d -o ${owner} /srv/app /srv/app/mounted /run/app; cd /srv/app
 for file in removed moved appended edited emptied mode time found through-proc owner; do echo old > $file; done
-echo 'link set side1 alias planted' > batch; chown ${owner} *; install -m 600 -o daemon batch private
+echo 'link set side1 alias planted' > batch; chown ${owner} *; install -m 600 -o daemon /dev/null private
+{ echo 'port = 6379'; echo 'dnpass = tulip'; } > private
 ip link add side0 up type veth peer side1; sysctl -qw net.ipv4.tcp_fin_timeout=60
 nft 'add table inet one; add table inet two'; iptables -N KEPT; iptables -A KEPT -c 5 5 -j RETURN
 start() { systemd-run --quiet --collect --uid=${owner} --unit=app-$1 "\${@:2}"; systemctl show app-$1 -p MainPID --value > /run/app/$1.pid; }
@@ -215,7 +216,14 @@ export function describeEnforcedReads({ root, settings }: TestHost): void {
       reads.map(([command, output]) => [`sudo -n ${command}`, output] as const);
 
     it.each([
-      { user: 'root', reads: [...FIREWALL_READS, ...PROCESS_READS, ['nl /srv/app/private', /alias/] as const] },
+      {
+        user: 'root',
+        reads: [
+          ...FIREWALL_READS,
+          ...PROCESS_READS,
+          ['nl /srv/app/private', /1\tport = 6379\n.*2\tdnpass = \[redacted\]\n$/] as const,
+        ],
+      },
       { user: 'medic', reads: [...FIREWALL_READS, ...withSudo(PROCESS_READS)] },
       { user: 'ops', reads: [...FIREWALL_READS, ['cat /srv/app/private', /Permission denied/] as const] },
       { user: 'tidb', reads: PROCESS_READS },
